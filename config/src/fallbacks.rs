@@ -6,7 +6,7 @@ use apex_commands::exec;
 use apex_replica::ids::ViewId;
 use apex_replica::model::state::State;
 use apex_replica::model::tool::ToolRole;
-use apex_replica::protocol::v2::ErrorCode;
+use apex_replica::protocol::ErrorCode;
 use apex_replica::settings::claims;
 use apex_replica::settings::roles::{self, Rank, Site};
 

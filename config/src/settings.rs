@@ -437,7 +437,7 @@ pub fn refusal_for_project(key: &str, is_trusted: bool) -> Option<String> {
     match reach {
         Reach::Session => Some(format!("a project cannot set {key}; use your own settings")),
         Reach::Project | Reach::Buffer if !is_trusted => Some(format!(
-            "{key} applies only in a trusted project; run Trust"
+            "{key} applies only in a trusted project; choose `Trust`"
         )),
         Reach::Project | Reach::Buffer | Reach::Text => None,
     }

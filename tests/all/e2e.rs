@@ -49,6 +49,7 @@ pub(crate) mod timeline_git;
 mod timeline_jobs;
 mod timeline_plan;
 pub(crate) mod timeline_shell;
+mod upgrade;
 mod versions;
 mod vim;
 mod watchers;

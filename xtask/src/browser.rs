@@ -25,6 +25,13 @@ pub(crate) fn test(programs: &Path, page: &Path, pattern: &str) -> Result<(), Pr
     harness(programs, page).arg(pattern).run()
 }
 
+/// Upgrades the gateway and the page of the release that `release.sh` has built.
+pub(crate) fn test_upgrade(programs: &Path, page: &Path) -> Result<(), ProcessError> {
+    harness(programs, page)
+        .words("--file tests/upgrade.ts")
+        .run()
+}
+
 /// Measures the page against vim in a browser terminal.
 pub(crate) fn bench(programs: &Path, page: &Path) -> Result<(), ProcessError> {
     toolchain::require("script vim")?;

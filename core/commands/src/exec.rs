@@ -52,6 +52,7 @@ pub use self::job::{Job, JobResult};
 pub use self::kind::{Kind, ToolAccess};
 pub use self::location::pasted::PastedLocation;
 pub use self::resolution::{Resolution, Saving, Sequel};
+pub use self::save::SudoSave;
 pub use self::table::{
     Command, Completion, absent_tool, commands, completions, directs_keys, find, help, is_reserved,
     is_tool_command, kind_of, sets_variables,

@@ -116,7 +116,7 @@ pub(super) fn verbatim(page: &[u8]) -> Vec<Range<usize>> {
         if name == b"script" {
             let ticks = memchr_iter(b'`', &rest[..len]).map(|at| start + 1 + at);
             let ticks: Vec<_> = ticks.filter(|at| page[at - 1] != b'\\').collect();
-            parts.extend(ticks.chunks_exact(2).map(|pair| pair[0]..pair[1]));
+            parts.extend(ticks.as_chunks().0.iter().map(|&[open, close]| open..close));
         } else {
             parts.push(start..read_len);
         }

@@ -1,9 +1,9 @@
-//! Golden bytes: every operation, message and snapshot as it was first shipped, kept as test data.
+//! Golden bytes: every operation and snapshot as it was first shipped, kept as test data.
 //!
-//! 1. A stored log and a peer of another build are read by this code. So bytes that were shipped
-//!    once are never encoded otherwise and never mean something else.
+//! 1. A stored log of any release is read by this code. So bytes that were shipped once
+//!    are never encoded otherwise and never mean something else.
 //! 2. `tests/data/golden/*.txt` holds a line a value: its name, a colon and its bytes in hex.
-//! 3. To add an operation or a message: put its variant into the list that the compiler now finds
+//! 3. To add an operation: put its variant into the list that the compiler now finds
 //!    incomplete, put a value into the cases beside it, and run
 //!    `APEX_GOLDEN=add cargo test -p apex-replica golden`. That adds lines and never changes one.
 //! 4. A value that holds others spells them out: a list of cases would change it as it grows.
@@ -11,10 +11,8 @@
 //!    from `APPLY_VERSION_MIN` on lie in journals of users, and are read for ever.
 
 mod fuzz;
-mod messages;
 mod meta;
 mod ops;
-mod proposals;
 mod replay;
 mod snapshots;
 mod stored_values;

@@ -1,11 +1,46 @@
 //! The messages between clients and the daemon, and their encoding.
+//!
+//! Both sides must have the same [`wire::PROTOCOL`], so any type here may change if that number
+//! rises. Only the preamble and [`succession`] stay as they are.
 
-pub mod features;
-
-pub mod v2;
-
+pub mod agent;
+pub mod call;
+pub mod catalogue;
+pub mod cause;
+pub mod channel;
+pub mod comparison;
 pub mod event;
-
+pub mod exec;
+pub mod feed;
+pub mod highlight;
+pub mod history;
+pub mod overlay;
+pub mod payload;
+pub mod presence;
 pub mod request;
-
+pub mod sender;
+pub mod shell;
+pub mod succession;
+pub mod terminal;
+pub mod timeline;
+pub mod trust;
+pub mod typed;
+pub mod versions;
 pub mod wire;
+pub mod wording;
+
+mod figures;
+mod message;
+#[cfg(test)]
+pub(crate) mod schema;
+
+pub use self::figures::{
+    AttachmentFigures, DaemonStatus, Figures, Latencies, QueueFigures, RunState, SessionFigures,
+    ToolInfo, ToolLoad,
+};
+pub use self::message::{
+    AckMark, Answer, Asking, BufferInfo, ClientMessage, Entries, ErrorCode, ErrorMessage,
+    HEARTBEAT, Hashes, Hello, NO_REPLY, Pipe, PipeInput, PipeOutput, Resume, Resumed, Run,
+    ServerMessage, SessionInfo, SessionName, SessionSummary, ShardHash, Standing, Takeover,
+    ToolOrder, Welcome,
+};

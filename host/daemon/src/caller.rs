@@ -1,8 +1,8 @@
 //! The environment variable that names the command or terminal that started a program.
 
 use apex_replica::ids::{AttachmentId, ExecId, RequestId, SessionId, TermId, WindowId};
-use apex_replica::protocol::v2::extension::cause::Cause;
-use apex_replica::protocol::v2::extension::shell::Login;
+use apex_replica::protocol::cause::Cause;
+use apex_replica::protocol::shell::Login;
 
 pub(crate) const VARIABLE: &str = "APEX_CAUSE";
 

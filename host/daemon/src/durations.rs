@@ -1,6 +1,6 @@
 //! How long something took, counted, so that shares can be read from any number of times.
 
-use apex_replica::protocol::v2::Latencies;
+use apex_replica::protocol::Latencies;
 
 /// Buckets: one for each microsecond up to 7, then four to each power of two, up to an hour.
 const BUCKET_COUNT: usize = 124;

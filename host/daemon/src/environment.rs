@@ -11,8 +11,8 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, Weak};
 
 use apex_replica::ids::{ConnectionId, SessionId};
-use apex_replica::protocol::v2::extension::shell::Login;
-use apex_replica::protocol::v2::{Hello, Takeover};
+use apex_replica::protocol::shell::Login;
+use apex_replica::protocol::{Hello, Takeover};
 use apex_replica::small_map::SmallMap;
 use tokio::process::Command;
 

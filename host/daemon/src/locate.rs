@@ -9,7 +9,7 @@ use std::sync::atomic::AtomicBool;
 use std::sync::mpsc;
 
 use apex_commands::exec::path::join;
-use apex_replica::protocol::v2::extension::shell::{Convention, Mention, Origin, Reach};
+use apex_replica::protocol::shell::{Convention, Mention, Origin, Reach};
 use apex_replica::sort::Sort;
 
 use crate::project::{self, walk};
@@ -112,7 +112,7 @@ impl Search<'_> {
         }
         let exists = |path: &PathBuf| path.is_file() || !mention.has_line && path.is_dir();
         for name in mention.names.iter().map(|name| expand_home(name)) {
-            let absolute = Some(vec![name.clone()]).filter(|_| name.is_absolute());
+            let absolute = name.is_absolute().then(|| vec![name.clone()]);
             let joined = |group: &Vec<PathBuf>| group.iter().map(|it| it.join(&name)).collect();
             for mut paths in absolute.into_iter().chain(groups.iter().map(joined)) {
                 paths.retain(exists);

@@ -9,8 +9,8 @@ use std::process::{ExitStatus, Stdio};
 
 use apex_commands::exec::absence::is_capitalized;
 use apex_replica::limits::YIELD_LEN_MAX;
-use apex_replica::protocol::v2::Run;
-use apex_replica::protocol::v2::extension::shell::USER_SHELL;
+use apex_replica::protocol::Run;
+use apex_replica::protocol::shell::USER_SHELL;
 use apex_replica::text::{Decoder, Span, Text, encode};
 use rustix::process::{Pid, Signal};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};

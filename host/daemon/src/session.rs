@@ -33,14 +33,14 @@ use apex_replica::model::records::PathDigest;
 use apex_replica::model::role::Role;
 use apex_replica::protocol::event::Topic;
 use apex_replica::protocol::request::{
-    FileRequest, Inspection, ProcessRequest, Request, TerminalRequest, ToolRequest,
+    FileRequest, Inspection, ProcessRequest, Request, TerminalRequest, ToolRequest, TypedInspection,
 };
-use apex_replica::protocol::v2::extension::timeline::TimelineRequest;
-use apex_replica::protocol::v2::extension::typed::{Lines, Piece};
-use apex_replica::protocol::v2::extension::versions::{TypedVersionRequest, VersionRequest};
-use apex_replica::protocol::v2::extension::{self, ClientFrame, TypedRequest};
-use apex_replica::protocol::v2::{
-    Answer, ClientMessage, ErrorCode, ErrorMessage, ServerMessage, SessionFigures, adapter,
+use apex_replica::protocol::succession::Stakes;
+use apex_replica::protocol::timeline::TimelineRequest;
+use apex_replica::protocol::typed::Piece;
+use apex_replica::protocol::versions::{TypedVersionRequest, VersionRequest};
+use apex_replica::protocol::{
+    Answer, ClientMessage, ErrorCode, ErrorMessage, ServerMessage, SessionFigures,
 };
 use apex_replica::replica::authority::{Authority, Output};
 use apex_sys::allocator;
@@ -393,10 +393,7 @@ impl Session {
     fn input(&mut self, input: Input) -> Result<(), Stop> {
         let (ctx, now) = (&mut self.ctx, self.config.clock.now());
         match input {
-            Input::Connect(connection, peer, features) => {
-                if let Some(features) = features {
-                    ctx.authority.set_features(connection, features);
-                }
+            Input::Connect(connection, peer) => {
                 self.journal.refresh_warnings(ctx);
                 self.settings.reload(ctx);
                 plumbing::refresh(ctx, &self.config.settings_path);
@@ -438,6 +435,7 @@ impl Session {
                 self.tools.follow(&self.ctx, number);
             }
             Input::State(reply) => drop(reply.try_send(ctx.state().clone())),
+            Input::Stakes(reply) => self.send_stakes(reply),
             Input::Status(reply) => drop(reply.send(self.status())),
             Input::VerifyJournal(reply) => {
                 self.journal.verify();
@@ -465,12 +463,12 @@ impl Session {
         let Some(peer) = self.ctx.clients.peer(connection) else {
             return;
         };
-        match adapter::decode(ClientFrame::Message(message)) {
-            Ok((id, request)) => {
+        match message {
+            ClientMessage::Request(id, request) => {
                 let reply = Reply::new(connection, peer.clone(), id);
                 self.admit(reply, request);
             }
-            Err(message) => self.replicate(connection, message),
+            message => self.replicate(connection, message),
         }
         let mut outputs = self.ctx.out.iter().skip(before);
         if !is_batched || outputs.any(batching::is_barrier) {
@@ -496,10 +494,19 @@ impl Session {
         }
         let ctx = &mut self.ctx;
         self.callers.attribute(ctx, &self.terminals, connection);
-        if !self.commands.intercept(ctx, connection, &message) {
-            ctx.authority
-                .replicate(now, (connection, secret), message, &mut ctx.out);
-        }
+        ctx.authority
+            .replicate(now, (connection, secret), message, &mut ctx.out);
+    }
+
+    fn send_stakes(&self, reply: oneshot::Sender<Stakes>) {
+        let (figures, state) = (self.status().statistics, self.ctx.state().clone());
+        tasks::spawn_blocking(move || {
+            drop(reply.send(Stakes {
+                program_count: figures.commands,
+                has_ui: figures.has_connected_ui(),
+                unsaved_private: rescue::private_without_copy(&state),
+            }));
+        });
     }
 
     fn is_local(&self, connection: ConnectionId) -> bool {
@@ -623,7 +630,13 @@ impl Session {
                 tasks::spawn(async move { daemon.request(reply, request).await });
             }
             Request::Inspect(_, what) => self.inspect(reply, what),
-            _ => ctx.answer(&reply, Err(extension::unsupported())),
+            Request::Login(_)
+            | Request::Interactive(_)
+            | Request::Share
+            | Request::Restrict(_)
+            | Request::Feed(_) => {
+                ctx.answer(&reply, Err(ErrorMessage::misplaced()));
+            }
         }
     }
 
@@ -653,17 +666,10 @@ impl Session {
         let answer = match what {
             Inspection::Summary => Ok(ctx.authority.summary()),
             Inspection::Entries(shard, from) => ctx.authority.entries(shard, from),
-            Inspection::UnsavedPrivate => {
-                let state = ctx.state().clone();
-                return tasks::spawn_blocking(move || {
-                    let names = rescue::private_without_copy(&state);
-                    reply.send(TypedRequest::unsaved_private().encode(&Lines(names)));
-                });
-            }
             Inspection::Excerpt(rows) => {
                 let excerpt = ctx.state().to_excerpt(rows).map(Into::into);
                 let is_last = true;
-                TypedRequest::excerpt().encode(&excerpt.map(|bytes| Piece { bytes, is_last }))
+                TypedInspection::excerpt().encode(&excerpt.map(|bytes| Piece { bytes, is_last }))
             }
             Inspection::Text(name) => return self.files.send_text(ctx, reply, &name),
             Inspection::Export => return self.journal.export(ctx, reply),
@@ -731,7 +737,7 @@ impl Session {
             // Clients reconnect, and are admitted once their edits can be journaled.
             Change::CannotStart(error) => {
                 for queued in held {
-                    if let Input::Connect(connection, peer, _) = queued.input {
+                    if let Input::Connect(connection, peer) = queued.input {
                         self.ctx.clients.connect(connection, peer);
                     }
                 }
@@ -889,7 +895,7 @@ fn close_queue(mut queue: Queue, reason: &ErrorMessage) {
             continue;
         };
         match queued.input {
-            Input::Connect(_, peer, _) => peer.close(reason.clone()),
+            Input::Connect(_, peer) => peer.close(reason.clone()),
             Input::Viewer(reply, _) => {
                 if let Some(peer) = reply.peer() {
                     peer.close(reason.clone());
@@ -951,6 +957,7 @@ const fn needs_journal(input: &Input) -> bool {
         | Input::Viewer(..)
         | Input::State(_)
         | Input::Status(_)
+        | Input::Stakes(_)
         | Input::Rename(_)
         | Input::Stop(_) => false,
     }

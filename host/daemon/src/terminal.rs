@@ -37,8 +37,8 @@ use std::{io, thread};
 
 use apex_replica::model::meta::Meta;
 use apex_replica::model::term::{Frame, Term, is_shell, mode};
-use apex_replica::protocol::v2::Run;
-use apex_replica::protocol::v2::extension::terminal::Activity;
+use apex_replica::protocol::Run;
+use apex_replica::protocol::terminal::Activity;
 use rustix::process::Pid;
 use tokio::runtime::{Handle, RuntimeFlavor};
 use tokio::sync::{mpsc, oneshot};

@@ -14,7 +14,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Mutex;
 
 use apex_replica::model::access::Access;
-use apex_replica::protocol::v2::extension::trust::Action;
+use apex_replica::protocol::trust::Action;
 use apex_replica::text::name::one_line;
 use serde::{Deserialize, Serialize};
 use tokio::sync::watch;

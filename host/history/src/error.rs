@@ -2,7 +2,7 @@
 
 use std::io;
 
-use apex_replica::protocol::v2::ErrorMessage;
+use apex_replica::protocol::ErrorMessage;
 use apex_replica::stored::history::Remark;
 use apex_replica::text::name::one_line;
 

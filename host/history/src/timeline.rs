@@ -21,13 +21,13 @@ mod withholding;
 
 use std::path::PathBuf;
 
-use apex_replica::protocol::v2::Answer;
-use apex_replica::protocol::v2::extension::comparison::{Content, Show};
-use apex_replica::protocol::v2::extension::timeline::{
+use apex_replica::protocol::Answer;
+use apex_replica::protocol::comparison::{Content, Show};
+use apex_replica::protocol::timeline::{
     self, Operation, Plan, SnapshotSummary, TimelineRequest, TypedTimelineRequest,
 };
-use apex_replica::protocol::v2::extension::typed::{AnswerCodec, Payload};
-use apex_replica::protocol::v2::extension::versions::VersionRequest;
+use apex_replica::protocol::typed::{AnswerCodec, Payload};
+use apex_replica::protocol::versions::VersionRequest;
 use apex_replica::stored::history::{OperationKind, Period};
 
 pub use self::file_action::FileAction;

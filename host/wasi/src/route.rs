@@ -175,7 +175,9 @@ mod tests {
 
     #[test]
     fn a_proxy_gets_only_what_could_leave_without_it_or_has_a_public_name() {
-        let proxies = Matcher::builder().all("http://proxy.test:3128").build_lossy();
+        let proxies = Matcher::builder()
+            .all("http://proxy.test:3128")
+            .build_lossy();
         for (host, permitted, refused, expected) in [
             ("a.example.org", "192.0.2.1:80", "", "proxy"),
             ("a.example.org", "", "", "proxy"),

@@ -127,7 +127,7 @@ pub fn push(debugger: &mut Debugger, action: Action, call: Option<&Call>) -> Res
 }
 
 fn not_running() -> Error {
-    Error::failed("no program is running; Ctrl-F5 starts one, Shift-F5 closes the debugger")
+    Error::failed("no program is running; choose `Debug` or `DebugStop`")
 }
 
 async fn start(debugger: &RefCell<Debugger>, call: &Call) -> Result<Finish> {

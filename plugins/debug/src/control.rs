@@ -46,11 +46,13 @@ impl Control {
     pub fn push(&mut self, run: &Run, action: Action, call: Option<&Call>) -> Result {
         // A key that waited for a breakpoint could skip it, minutes later.
         if run.stack.is_none() && !self.is_stepping && !matches!(action, Action::Evaluate(_)) {
-            return Err(Error::failed("the program is running; F6 pauses it"));
+            return Err(Error::failed(
+                "the program is running; choose `Pause` first",
+            ));
         }
         if self.queue.len() >= QUEUE_COUNT_MAX {
             return Err(Error::failed(
-                "the last step has not finished; F6 pauses it",
+                "the last step has not finished; choose `Pause` first",
             ));
         }
         call.inspect(|it| release_keys(it));

@@ -332,7 +332,7 @@ impl Apply {
 
     fn summary(&self) -> String {
         format!(
-            "Changed {} in {}{}. Save all (Putall) saves, Undo reverts.",
+            "Changed {} in {}{}; choose `Putall` or `Undo`",
             count(self.proposed.len(), "line"),
             count(self.starts.len(), "file"),
             self.shortfall().replace('\n', "\\n")

@@ -289,7 +289,7 @@ impl Request<'_> {
     fn check_not_outdated(&self) -> Result {
         if self.buffer.settings()?.contains_key("outdated") {
             return Err(Error::failed(
-                "the file changed on disk; run Get or Merge first, or use the status panel",
+                "the file changed on disk; choose `Get` or `Merge` first, or use the status panel",
             ));
         }
         Ok(())

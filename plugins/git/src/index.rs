@@ -190,6 +190,6 @@ fn own_version(entry: &str) -> Option<[&str; 3]> {
 }
 
 fn untracked(file: &File) -> Error {
-    let message = format!("{} is not tracked; add it with Stage", file.relative);
+    let message = format!("{} is not tracked; add it with `Stage`", file.relative);
     Error::new(ErrorKind::NotFound, message)
 }

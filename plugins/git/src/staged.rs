@@ -108,7 +108,7 @@ impl Staged {
             (Some(git), None) if !is_wide(git) && buffer.is_ascii() && self.blob.is_ascii() => {
                 return Ok(());
             }
-            (Some(git), _) => format!("git reads this file as {git}; choose that with Encoding"),
+            (Some(git), _) => format!("git reads this file as {git}; choose that with `Encoding`"),
         };
         Err(Error::failed(problem))
     }

@@ -141,7 +141,7 @@ impl Transaction {
             0 if summary.is_empty() => summary.push("nothing to change".into()),
             0 => {}
             1 => summary.push("changed 1 file".into()),
-            count => summary.push(format!("changed {count} files; Putall saves them")),
+            count => summary.push(format!("changed {count} files; choose `Putall`")),
         }
         Ok(summary.join(", "))
     }
@@ -268,7 +268,10 @@ impl Transaction {
             let buffer = session::buffer(self.load(path).await?)?;
             let base = Mirror::load(&buffer)?;
             if buffer.is_modified() || *base.text() != files::read(path)? {
-                return Err(self.error(path, "its buffer conflicts with the file; Put or Get it"));
+                return Err(self.error(
+                    path,
+                    "its buffer conflicts with the file; save or reload it",
+                ));
             }
             let since_request =
                 millis(self.snapshot.taken_at) - CLOCK_LAG_MS..=millis(SystemTime::now());

@@ -189,7 +189,7 @@ fn user_settings() -> Settings {
 
 /// Typing after a save is normal, so it is not worth a notice.
 fn log_outdated(Save { path, .. }: &Save) {
-    let line = format!("{path} was changed again before it was tidied; the next Put will do it");
+    let line = format!("{path} was changed again before it was tidied; the next save will do it");
     log(Level::Info, &line);
 }
 

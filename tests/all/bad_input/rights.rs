@@ -7,7 +7,7 @@ use std::os::unix::process::CommandExt as _;
 use std::path::Path;
 
 use apex_core::model::entry::SaveCause;
-use apex_core::protocol::v2::ErrorCode;
+use apex_core::protocol::ErrorCode;
 use apex_tests::harness::home::text;
 use apex_tests::harness::ordinary::{NOBODY, is_ordinary, is_root};
 use apex_tests::harness::pty::Button;

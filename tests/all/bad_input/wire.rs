@@ -3,10 +3,10 @@
 use apex_core::ids::{Epoch, Seq, Shard};
 use apex_core::limits::FRAME_LEN_MAX;
 use apex_core::model::entry::{AttachmentKind, BufferOp, Entry, LayoutOp, Op};
-use apex_core::protocol::v2::{
+use apex_core::protocol::wire::{Preamble, encode_client};
+use apex_core::protocol::{
     ClientMessage, ErrorCode, ErrorMessage, Hello, ServerMessage, SessionName, Takeover,
 };
-use apex_core::protocol::wire::{Preamble, encode_client};
 use apex_core::stored::encode_entry;
 use apex_core::text::Span;
 use apex_tests::harness::deadlines::{Deadline, with_real};
@@ -38,7 +38,7 @@ fn check_others(home: &Home, path: &std::path::Path, peer: &mut Peer) {
 fn bytes_that_are_no_protocol_end_their_own_connection_with_a_typed_error() {
     let (home, path, mut peer) = session();
     let mut other_version = Preamble::new("a later build");
-    (other_version.protocol_min, other_version.protocol_max) = (7, 9);
+    other_version.protocol = 9;
     let mut other_apply = Preamble::new("another build");
     other_apply.apply_version = 99;
     let greeted = |bytes: &[u8]| [&Preamble::new("test").encode()[..], bytes].concat();

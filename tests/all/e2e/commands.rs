@@ -9,7 +9,7 @@ use std::path::PathBuf;
 use std::thread;
 
 use apex_core::model::entry::AttachmentKind;
-use apex_core::protocol::v2::Takeover;
+use apex_core::protocol::Takeover;
 use apex_tests::harness::deadlines::{Deadline, with_real};
 use apex_tests::harness::home::{Ended, text};
 use apex_tests::harness::{Home, Peer, Pty};

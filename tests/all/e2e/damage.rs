@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use apex_core::model::entry::AttachmentKind;
 use apex_core::model::proposal::Change;
-use apex_core::protocol::v2::Takeover;
+use apex_core::protocol::Takeover;
 use apex_tests::harness::home::{Daemon, Patience, text};
 use apex_tests::harness::{Home, Peer, Pty, of_run};
 use rand::rngs::StdRng;

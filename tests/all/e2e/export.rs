@@ -9,7 +9,7 @@ use std::os::unix::fs::PermissionsExt;
 
 use apex_core::ids::{BufferId, Shard, ViewId};
 use apex_core::model::entry::AttachmentKind;
-use apex_core::protocol::v2::Takeover;
+use apex_core::protocol::Takeover;
 use apex_core::text::Span;
 use apex_core::text::edit::Splice;
 use apex_tests::harness::home::text;

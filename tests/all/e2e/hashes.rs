@@ -5,7 +5,8 @@ use std::collections::BTreeMap;
 use apex_core::ids::{AttachmentId, BufferId, SERVER, Seq, Shard};
 use apex_core::model::entry::{BufferOp, Entry, Op};
 use apex_core::model::state::State;
-use apex_core::protocol::v2::{Answer, Query, ServerMessage, ShardHash};
+use apex_core::protocol::request::Inspection;
+use apex_core::protocol::{Answer, Hashes, ServerMessage, ShardHash};
 use apex_core::stored::decode_entry;
 use apex_core::text::Span;
 use apex_core::text::edit::Splice;
@@ -36,8 +37,8 @@ fn seqs(figures: &Value) -> Vec<(&str, u64)> {
 
 /// Returns the figures of a party, as the protocol tells them.
 fn shards(peer: &mut Peer, of: Option<AttachmentId>) -> Vec<ShardHash> {
-    match peer.query(Query::Hash(of)) {
-        Ok(Answer::Hashes { shards, .. }) => shards,
+    match peer.ask(Inspection::Hashes(of.unwrap_or(SERVER))) {
+        Ok(Answer::Hashes(Hashes { shards, .. })) => shards,
         other => panic!("no hashes: {other:?}"),
     }
 }
@@ -98,11 +99,11 @@ impl Replica {
     fn follow(home: &Home, loss: Loss, lost: &str, last: &str) -> Self {
         let mut raw = Raw::greet(home);
         let hello = apex_core::replica::client::ui_hello(
-            apex_core::protocol::v2::SessionName::Label("main".into()),
+            apex_core::protocol::SessionName::Label("main".into()),
             "replica".into(),
-            apex_core::protocol::v2::Takeover::Watch,
+            apex_core::protocol::Takeover::Watch,
         );
-        raw.say(&apex_core::protocol::v2::ClientMessage::Hello(hello));
+        raw.say(&apex_core::protocol::ClientMessage::Hello(hello));
         let mut snapshot = Vec::new();
         let mut snapshot_len = usize::MAX;
         let mut marks = Vec::new();

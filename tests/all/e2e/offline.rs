@@ -5,7 +5,7 @@ use std::fs;
 use std::path::Path;
 
 use apex_core::model::entry::AttachmentKind;
-use apex_core::protocol::v2::Takeover;
+use apex_core::protocol::Takeover;
 use apex_tests::harness::home::Patience;
 use apex_tests::harness::{Home, Peer, Proxy, Pty, Way};
 

@@ -8,7 +8,6 @@ use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::SaveCause;
 use apex_core::text::Span;
 use apex_tests::harness::home::{Patience, program};
-use apex_tests::harness::proxy::Proxy;
 use apex_tests::harness::pty::Button;
 use apex_tests::harness::{Ended, Home, Peer, Pty};
 
@@ -289,46 +288,6 @@ fn tools_see_neither_private_files_nor_buffers_made_private_later() {
 }
 
 #[test]
-fn an_old_daemon_gets_no_private_text_and_no_encoding() {
-    let home = Home::new();
-    let _daemon = home.daemon();
-    let proxy = Proxy::old_daemon(&home);
-    let apex = |arguments: &[&str]| {
-        Pty::apex_of(&home, arguments, |command| {
-            command.env("APEX_RUNTIME_DIR", proxy.runtime());
-        })
-    };
-    let (secret, plain) = (secret_file(&home), home.file("plain", b"public"));
-    let mut ui = apex(&[text(&plain)]);
-    ui.wait_for("public");
-    run(&mut ui, "Private");
-    ui.wait_for("too old for private text");
-    let (mut peer, errors) = (Peer::follow(&home), home.files().join("+Errors"));
-    for (done, command) in ["Encoding latin1", "New pass.X/site"]
-        .into_iter()
-        .enumerate()
-    {
-        run(&mut ui, command);
-        peer.wait_buffer(&errors, |buffer| {
-            buffer.text().to_string().matches("too old").count() > done
-        });
-    }
-    ui.wait_for("Shift-F2 resumes typing");
-    ui.keys("\x1b[1;2Q");
-    run(&mut ui, "Edit f pass.X/new");
-    ui.keys(&format!("{TO_END}!"));
-    wait_end(&mut peer, &plain, "!");
-    for way in ["open", "--wait", "--private"] {
-        let refused = apex(&[way, text(&secret)]);
-        refused.wait_for("too old for private text");
-        assert_ne!(refused.end().0, 0);
-    }
-    let peer = Peer::follow(&home);
-    assert_eq!(peer.state().private_buffers().count(), 0);
-    assert_eq!(peer.buffer(&plain).unwrap().1.setting("encoding"), None);
-}
-
-#[test]
 fn stop_asks_first_when_the_ui_has_just_been_killed() {
     let home = Home::new();
     let daemon = home.daemon();
@@ -343,23 +302,4 @@ fn stop_asks_first_when_the_ui_has_just_been_killed() {
     assert!(home.ok(&["cat", text(&path)]).ends_with('+'));
     assert_eq!(home.run(&["daemon", "stop", "--force"]).code, Some(0));
     assert!(daemon.wait());
-}
-
-#[test]
-fn an_old_daemon_gets_no_variable_from_a_script() {
-    let home = Home::new();
-    let _ui = screen(&home, &home.file("plain", b"public"));
-    let proxy = Proxy::old_daemon(&home);
-    let window = Peer::follow(&home).wait(|peer| {
-        let (_, buffer) = peer.buffer(&home.files().join("plain"))?;
-        buffer.views().next()?.0.window()
-    });
-    let mut script = home.command(&["window", "-w", &window.to_string(), "exec", "Local K=v"]);
-    let output = script
-        .env("APEX_RUNTIME_DIR", proxy.runtime())
-        .output()
-        .unwrap();
-    let error = String::from_utf8_lossy(&output.stderr);
-    assert!(error.contains("too old to set variables"), "{error}");
-    assert!(Peer::follow(&home).state().meta().execs.is_empty());
 }

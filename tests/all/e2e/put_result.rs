@@ -6,7 +6,8 @@ use std::thread;
 use apex_core::ids::Shard;
 use apex_core::model::entry::{AttachmentKind, SaveCause};
 use apex_core::model::proposal::Change;
-use apex_core::protocol::v2::{ClientMessage, Takeover};
+use apex_core::protocol::Takeover;
+use apex_core::protocol::request::{FileRequest, Save};
 use apex_core::text::Span;
 use apex_tests::harness::home::text;
 use apex_tests::harness::{Home, Peer};
@@ -34,15 +35,7 @@ fn output_that_mentions_the_file_does_not_fail_the_put() {
         ui.propose(vec![output]).unwrap();
         let version = ui.version(&path).unwrap();
         let epoch = ui.state().meta().lease(shard).unwrap().epoch;
-        let put = |request| ClientMessage::FilePut {
-            request,
-            buffer,
-            version,
-            epoch,
-            path: None,
-            is_forced: false,
-            cause: SaveCause::Put,
-        };
+        let put = FileRequest::Save(Save::new(buffer, version, epoch, SaveCause::Put));
         ui.ask(put).unwrap();
         ui.wait(|ui| (!ui.state().meta().attachments.contains_key(&command)).then_some(()));
     });

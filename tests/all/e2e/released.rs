@@ -10,13 +10,12 @@ use apex_core::replica::windows;
 use std::fs;
 use std::path::Path;
 
-use apex_core::ids::{RequestId, Shard, ViewId};
+use apex_core::ids::{Shard, ViewId};
 use apex_core::model::entry::AttachmentKind;
-use apex_core::protocol::v2::{ClientMessage, Hello, ServerMessage, SessionName, Takeover};
-use apex_core::protocol::wire::Preamble;
+use apex_core::protocol::Takeover;
 use apex_core::text::Span;
 use apex_tests::harness::home::text;
-use apex_tests::harness::{Home, Peer, Pty, Raw};
+use apex_tests::harness::{Home, Peer, Pty};
 
 use super::wait_end;
 
@@ -144,37 +143,4 @@ fn utf16_keeps_one_bom_when_a_client_edits_it_like_a_character() {
             assert_eq!(fs::read(&path).unwrap(), b"\xFF\xFEx\0a\0\xFF\xFE");
         }
     }
-}
-
-#[test]
-fn a_change_of_encoding_is_refused_while_a_ui_of_the_first_release_leads() {
-    let home = Home::new();
-    let _daemon = home.daemon();
-    let path = home.file("a", b"a\n");
-    home.ok(&["open", text(&path)]);
-    let mut ui = Raw::connect(&home);
-    ui.bytes(&Preamble::new("apex 0.1.0").encode());
-    ui.say(&ClientMessage::Hello(Hello {
-        session: SessionName::Label("main".into()),
-        kind: AttachmentKind::Ui,
-        name: "old".into(),
-        takeover: Takeover::Steal,
-        is_follower: true,
-        resume: None,
-    }));
-    let mut peer = Peer::follow(&home);
-    let (leader, id) = (peer.wait_attached("old"), peer.buffer(&path).unwrap().0);
-    peer.wait(|peer| (peer.leader(Shard::Buffer(id)) == Some(leader)).then_some(()));
-    fs::write(&path, b"\xFF\xFEb\0").unwrap();
-    let request = RequestId::new(1);
-    ui.say(&ClientMessage::FileGet {
-        request,
-        buffer: id,
-    });
-    let refusal = loop {
-        if let ServerMessage::Reply { answer, .. } = ui.hear().unwrap() {
-            break answer.unwrap_err();
-        }
-    };
-    assert!(refusal.message.contains("is too old for this"), "{refusal}");
 }

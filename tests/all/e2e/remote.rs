@@ -8,8 +8,9 @@ use std::path::{Path, PathBuf};
 use std::process::Stdio;
 
 use apex_core::ids::RequestId;
-use apex_core::protocol::v2::{ClientMessage, ServerMessage};
+use apex_core::protocol::request::DaemonRequest;
 use apex_core::protocol::wire::{self, Frames, Preamble, PreambleReader};
+use apex_core::protocol::{ClientMessage, ServerMessage};
 use apex_tests::harness::agent::Agent;
 use apex_tests::harness::home::{Patience, program, text};
 use apex_tests::harness::{Ended, Home, Peer, Pty};
@@ -261,7 +262,7 @@ fn a_proxy_passes_last_words_on_whose_answer_nobody_hears() {
     for number in 0..20 {
         let request = RequestId::new(number);
         let label = format!("of {number}");
-        let message = ClientMessage::SessionNew { request, label };
+        let message = ClientMessage::request(request, DaemonRequest::CreateSession(label));
         input.write_all(&wire::encode_client(&message)).unwrap();
     }
     drop(input);
@@ -366,8 +367,7 @@ fn a_login_that_can_only_run_the_plain_command_connects_and_reconnects() {
 fn a_daemon_of_another_version_is_refused_naming_both() {
     let nothing = Home::new();
     let theirs = Preamble {
-        protocol_min: 8,
-        protocol_max: 9,
+        protocol: 9,
         ..Preamble::new("apexd of tomorrow")
     };
     let bytes = nothing.file("bytes", &theirs.encode());
@@ -378,7 +378,7 @@ fn a_daemon_of_another_version_is_refused_naming_both() {
         let numbers = version.split_once('(').unwrap().1;
         assert!(words.contains(numbers), "{words}");
     }
-    assert!(words.contains("install the same version"), "{words}");
+    assert!(words.contains("upgrade apex on this machine"), "{words}");
 }
 
 #[test]

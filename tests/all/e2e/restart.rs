@@ -2,7 +2,8 @@
 
 use apex_core::ids::{BufferId, Shard, ViewId};
 use apex_core::model::entry::AttachmentKind;
-use apex_core::protocol::v2::{Answer, ClientMessage, Query, Takeover};
+use apex_core::protocol::request::{FileRequest, Inspection};
+use apex_core::protocol::{Answer, Takeover};
 use apex_core::replica::buffers;
 use apex_core::replica::judge;
 use apex_core::text::Span;
@@ -17,8 +18,7 @@ const TYPED_COUNT: usize = 20;
 
 /// Opens a file, shows it, and returns where the user types.
 pub(crate) fn open(ui: &mut Peer, path: &str) -> (BufferId, ViewId) {
-    let answer = ui.ask(|request| ClientMessage::FileOpen {
-        request,
+    let answer = ui.ask(FileRequest::Open {
         directory: "/".into(),
         path: path.into(),
     });
@@ -67,7 +67,7 @@ impl Typist {
         while self.found(ui).0 == before {
             self.key(ui);
             // The answer comes behind all that was said until then.
-            ui.query(Query::Session).unwrap();
+            ui.ask(Inspection::Summary).unwrap();
             patience.check(|| format!("sink does not answer: {:#?}", home.tool("sink")));
         }
     }
@@ -112,7 +112,7 @@ fn a_daemon_that_is_killed_again_and_again_loses_nothing_and_doubles_nothing() {
     // What the tool has asked for may still be on its way.
     while ui.state().shard_hash(shard) != other.state().shard_hash(shard) {
         for peer in [&mut ui, &mut other] {
-            peer.query(Query::Session).unwrap();
+            peer.ask(Inspection::Summary).unwrap();
         }
         patience.check(|| "the screen has another text than the daemon".into());
     }

@@ -9,8 +9,8 @@ use std::path::Path;
 
 use apex_core::ids::ViewId;
 use apex_core::model::entry::{APPLY_VERSION, AttachmentKind, BufferKind};
-use apex_core::protocol::v2::Takeover;
-use apex_core::protocol::wire::{PROTOCOL_MAX, Preamble, encode_client};
+use apex_core::protocol::Takeover;
+use apex_core::protocol::wire::{PROTOCOL, Preamble, encode_client};
 use apex_tests::harness::{Home, Peer, Raw};
 
 /// The file with a line for each version of the protocol and of `apply`: both numbers, a colon and
@@ -58,7 +58,7 @@ fn said_now() -> Vec<u8> {
 fn what_a_client_of_each_version_says_means_the_same_or_is_refused() {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(STREAMS);
     let mut streams = fs::read_to_string(&path).unwrap();
-    let version_now = format!("{PROTOCOL_MAX}.{APPLY_VERSION}");
+    let version_now = format!("{PROTOCOL}.{APPLY_VERSION}");
     let now = format!("{version_now}: {}\n", hex_of(&said_now()));
     if std::env::var_os("APEX_GOLDEN").is_some_and(|word| word == "add") {
         streams.push_str(&now);

@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use apex_core::ids::{AttachmentId, BufferId, Shard};
 use apex_core::model::entry::{BufferOp, MetaOp, Op};
-use apex_core::protocol::v2::{ClientMessage, ErrorCode, ServerMessage};
+use apex_core::protocol::{ClientMessage, ErrorCode, ServerMessage};
 use apex_core::stored::decode_entry;
 use apex_tests::harness::deadlines::{Deadline, with_real};
 use apex_tests::harness::home::tag_of;

@@ -11,6 +11,10 @@ pub(super) struct Terminal<'a> {
 impl<'a> Terminal<'a> {
     pub(super) fn new(home: &'a Home, command: &str) -> Self {
         let window = home.ok(&["term", "new", command]).trim().into();
+        Self::in_window(home, window)
+    }
+
+    pub(super) const fn in_window(home: &'a Home, window: String) -> Self {
         Self { home, window }
     }
 

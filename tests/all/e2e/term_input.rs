@@ -58,22 +58,6 @@ fn keys_arrive_once_across_a_kill_of_the_daemon() {
 }
 
 #[test]
-fn with_an_old_daemon_a_drop_stops_later_keys() {
-    let home = with_real(Deadline::Keys, Home::new);
-    let terminal = Terminal::new(&home, PROGRAM);
-    let proxy = Proxy::old_daemon(&home);
-    let mut pty = through(&home, &proxy);
-    proxy.hold(Way::Down);
-    pty.keys("BB");
-    terminal.wait("AABB");
-    proxy.cut();
-    proxy.release(Way::Down);
-    pty.wait_for("keys may be lost");
-    pty.keys("CC\r\x07DD\r");
-    pty.wait_for("got [AABBDD]");
-}
-
-#[test]
 fn the_first_keys_on_each_connection_stay_in_order() {
     let home = Home::new();
     Terminal::new(&home, PROGRAM);

@@ -1,12 +1,13 @@
 //! Programs in windows: driven by keys, seen on the screen, alive while nobody looks.
 
+use apex_core::protocol::request::TerminalRequest;
 use apex_core::replica::windows;
 use std::fs;
 
 use apex_core::ids::{SERVER, Shard, TermId, ViewId};
 use apex_core::model::entry::AttachmentKind;
 use apex_core::model::term::{Term, mode};
-use apex_core::protocol::v2::{Answer, ClientMessage, Run, Takeover};
+use apex_core::protocol::{Answer, ClientMessage, Run, Takeover};
 use apex_core::replica::windows::Placement;
 use apex_tests::harness::home::Patience;
 use apex_tests::harness::signals;
@@ -170,12 +171,7 @@ fn program(home: &Home, command: &str) -> (Peer, TermId) {
         input: String::new(),
         environment: Vec::new(),
     };
-    let opened = peer.ask(|request| ClientMessage::TermNew {
-        request,
-        run,
-        columns: 40,
-        rows: 10,
-    });
+    let opened = peer.ask(TerminalRequest::Open(run, (40, 10)));
     let Ok(Answer::Opened { buffer, .. }) = opened else {
         panic!("{opened:?}");
     };
@@ -220,10 +216,10 @@ fn a_flood_of_output_ends_whole_and_others_type_on() {
     }
     // While it prints on and on, the screen is told before what scrolled off.
     wait_term(&mut peer, term, has_whole_count);
-    peer.raw().say(&ClientMessage::TermInput {
+    peer.raw().say(&ClientMessage::tell(TerminalRequest::Type(
         term,
-        bytes: b"typed\r".to_vec().into(),
-    });
+        b"typed\r".to_vec().into(),
+    )));
     wait_term(&mut peer, term, |term| {
         shows(term, "got typed") && !term.is_running()
     });
@@ -257,10 +253,8 @@ fn who_does_not_lead_does_not_type() {
     let (mut first, term) = program(&home, "read x; echo got $x");
     let mut second = Peer::join(&home, AttachmentKind::Ui, Takeover::Steal);
     wait_term(&mut second, term, Term::is_running);
-    let type_in = |bytes: &[u8]| ClientMessage::TermInput {
-        term,
-        bytes: bytes.to_vec().into(),
-    };
+    let type_in =
+        |bytes: &[u8]| ClientMessage::tell(TerminalRequest::Type(term, bytes.to_vec().into()));
     first.raw().say(&type_in(b"wrong\r"));
     let error = first.wait(|peer| peer.errors.last().cloned());
     assert!(error.message.contains("take over"), "{error}");

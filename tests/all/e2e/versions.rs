@@ -2,6 +2,7 @@
 
 mod random;
 
+use apex_core::protocol::request::CommandRequest;
 use apex_core::replica::buffers;
 use std::fs;
 use std::os::unix::fs::{MetadataExt as _, symlink};
@@ -10,10 +11,10 @@ use std::path::Path;
 use apex_core::ids::Shard;
 use apex_core::model::entry::AttachmentKind;
 use apex_core::model::role::Role;
-use apex_core::protocol::v2::extension::exec::{Mode, Submission};
-use apex_core::protocol::v2::extension::versions::{ProjectChanges, VersionRequest};
-use apex_core::protocol::v2::extension::{Request, payload};
-use apex_core::protocol::v2::{ErrorCode, Takeover};
+use apex_core::protocol::exec::{Mode, Submission};
+use apex_core::protocol::request::Request;
+use apex_core::protocol::versions::{ProjectChanges, VersionRequest};
+use apex_core::protocol::{ErrorCode, Takeover, payload};
 use apex_core::text::Span;
 use apex_tests::harness::history::{History, store_path};
 use apex_tests::harness::home::{Daemon, Patience};
@@ -358,18 +359,17 @@ fn agents_and_unhosted_tools_are_refused() {
     let (home, _daemon, _) = start(b"one");
     for role in [Role::Agent, Role::Tool] {
         let path = text(&home.files().join("a")).into();
-        let answer =
-            Peer::in_role(&home, role).request(Request::Versions(VersionRequest::List { path }));
+        let answer = Peer::in_role(&home, role).ask(VersionRequest::List { path });
         assert_eq!(answer.unwrap_err().code, ErrorCode::Denied);
     }
     let mut agent = Peer::in_role(&home, Role::Agent);
     let (window, _) = agent.state().windows().next().unwrap();
-    let command = Request::RunCommand(Submission {
+    let command = Request::Command(CommandRequest::Run(Submission {
         window,
         text: "History".into(),
         mode: Mode::Wait,
-    });
-    assert_eq!(agent.request(command).unwrap_err().code, ErrorCode::Denied);
+    }));
+    assert_eq!(agent.ask(command).unwrap_err().code, ErrorCode::Denied);
 }
 
 #[test]

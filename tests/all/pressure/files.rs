@@ -1,11 +1,12 @@
 //! The daemon may open few files.
 
+use apex_core::protocol::request::ProcessRequest;
 use apex_core::replica::buffers;
 use std::fs::File;
 
 use apex_core::ids::ProcessId;
 use apex_core::model::entry::AttachmentKind;
-use apex_core::protocol::v2::{
+use apex_core::protocol::{
     Answer, ClientMessage, ErrorCode, ErrorMessage, Run, ServerMessage, Takeover,
 };
 use apex_tests::harness::home::{Daemon, Patience, text};
@@ -87,15 +88,12 @@ fn with_few_files_those_who_are_served_go_on_and_others_hear_why_they_are_not() 
 
 /// Starts a command that goes on until it is killed.
 fn start(ui: &mut Peer, home: &Home) -> Result<ProcessId, ErrorMessage> {
-    let answer = ui.ask(|request| ClientMessage::Run {
-        request,
-        run: Run {
-            directory: text(&home.files()).into(),
-            command: "sleep 1000".into(),
-            input: String::new(),
-            environment: Vec::new(),
-        },
-    });
+    let answer = ui.ask(ProcessRequest::Run(Run {
+        directory: text(&home.files()).into(),
+        command: "sleep 1000".into(),
+        input: String::new(),
+        environment: Vec::new(),
+    }));
     match answer? {
         Answer::Started(process) => Ok(process),
         other => panic!("{other:?}"),
@@ -124,7 +122,7 @@ fn without_a_file_left_who_comes_waits_and_is_served_once_there_is_one() {
         patience.check(|| format!("all are served:\n{}", home.log()));
     }
     for process in commands {
-        let killed = ui.ask(|request| ClientMessage::Kill { request, process });
+        let killed = ui.ask(ProcessRequest::Kill(process));
         assert_eq!(killed, Ok(Answer::Done));
     }
     for raw in &mut waiting {

@@ -72,7 +72,7 @@ fn only_the_adapter_matches_the_wording_of_messages() {
         let lines = without_tests(text).lines().map(str::trim);
         lines
             .filter(|line| matches_wording(line))
-            .map(|line| format!("{path}: use a type, or protocol::v2::wording, for `{line}`"))
+            .map(|line| format!("{path}: use a type, or protocol::wording, for `{line}`"))
             .collect()
     });
 }

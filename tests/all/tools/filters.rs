@@ -5,7 +5,8 @@ use std::io::{BufRead, BufReader, Write};
 use std::net::{SocketAddr, TcpListener};
 
 use apex_core::model::entry::AttachmentKind;
-use apex_core::protocol::v2::{Answer, ClientMessage, Run, Takeover};
+use apex_core::protocol::request::ProcessRequest;
+use apex_core::protocol::{Answer, Run, Takeover};
 use apex_tests::harness::home::{built, program, text};
 use apex_tests::harness::{Home, Peer};
 
@@ -24,15 +25,12 @@ const SEVEN: &[u8] = b"\0asm\x01\0\0\0\
 #[track_caller]
 fn run(ui: &mut Peer, home: &Home, command: &str, end: &str) {
     let directory = text(&home.files()).to_owned();
-    let answer = ui.ask(|request| ClientMessage::Run {
-        request,
-        run: Run {
-            directory,
-            command: command.into(),
-            input: "read\n".into(),
-            environment: Vec::new(),
-        },
-    });
+    let answer = ui.ask(ProcessRequest::Run(Run {
+        directory,
+        command: command.into(),
+        input: "read\n".into(),
+        environment: Vec::new(),
+    }));
     assert!(matches!(answer, Ok(Answer::Started(_))), "{answer:?}");
     wait_end(ui, &home.files().join("+Errors"), end);
 }

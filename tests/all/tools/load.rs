@@ -2,7 +2,8 @@
 
 use apex_core::ids::{BufferId, ViewId};
 use apex_core::model::entry::AttachmentKind;
-use apex_core::protocol::v2::{Query, Takeover};
+use apex_core::protocol::Takeover;
+use apex_core::protocol::request::Inspection;
 use apex_core::replica::buffers;
 use apex_core::replica::undo;
 use apex_core::replica::undo::Direction;
@@ -83,7 +84,7 @@ fn what_a_tool_reads_in_a_call_is_what_it_was_told_until_then() {
             windows::close_window(node, window).unwrap();
             ui.flush();
             // What others proposed meanwhile is decided on the way.
-            ui.query(Query::Session).unwrap();
+            ui.ask(Inspection::Summary).unwrap();
         }
     }
     let (_, view) = texts[0];
@@ -92,7 +93,7 @@ fn what_a_tool_reads_in_a_call_is_what_it_was_told_until_then() {
     let splice = Splice::new(Span::at(0), ".");
     buffers::replace(node, view, splice, Span::at(1), group).unwrap();
     ui.flush();
-    ui.query(Query::Session).unwrap();
+    ui.ask(Inspection::Summary).unwrap();
     wait_line(&home, "mirror", " batches read well");
     assert_eq!(state(&home.tool("mirror").unwrap()), "running");
 }
@@ -114,7 +115,7 @@ fn a_tool_that_leaks_is_started_anew_before_its_memory_is_full_and_misses_nothin
             edit(&mut ui, &mut dice, at);
             ui.flush();
             // One batch for each edit, but for those that come while a call runs.
-            ui.query(Query::Session).unwrap();
+            ui.ask(Inspection::Summary).unwrap();
         }
         let tool = home.tool("leaky").unwrap();
         calls = tool["calls"].as_u64().unwrap();

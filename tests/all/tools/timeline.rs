@@ -6,8 +6,8 @@ use std::fs;
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
-use apex_core::protocol::v2::extension::payload;
-use apex_core::protocol::v2::extension::versions::{FileVersion, VersionRequest};
+use apex_core::protocol::payload;
+use apex_core::protocol::versions::{FileVersion, VersionRequest};
 use apex_tests::harness::history::History;
 use apex_tests::harness::home::{Daemon, Patience, text};
 use apex_tests::harness::{Home, Peer};

@@ -4,8 +4,8 @@ use std::fs;
 use std::io::{Read as _, Write as _};
 use std::net::TcpStream;
 
-use apex_core::protocol::v2::{ClientMessage, ServerMessage};
 use apex_core::protocol::wire::{Frames, Preamble, PreambleReader, encode_client};
+use apex_core::protocol::{ClientMessage, ServerMessage};
 use apex_tests::harness::{Ended, Home, PATIENCE};
 use serde_json::Value;
 use tokio_tungstenite::tungstenite::protocol::Role;

@@ -7,7 +7,8 @@ use std::os::unix::fs::PermissionsExt as _;
 use std::path::Path;
 
 use apex_core::ids::RequestId;
-use apex_core::protocol::v2::{Answer, ClientMessage, Query, ServerMessage};
+use apex_core::protocol::request::{DaemonRequest, TypedDaemonRequest};
+use apex_core::protocol::{ClientMessage, ServerMessage};
 use apex_tests::harness::home::{Patience, text};
 use apex_tests::harness::sshd::Sshd;
 use apex_tests::harness::{Ended, Home};
@@ -222,17 +223,12 @@ fn a_remote_session_is_served_through_ssh() {
     };
     let (mut socket, greeting) = Link::new(&run(&["start"])).log_in().connect();
     assert_eq!(greeting["remote"], true);
-    let (request, query) = (RequestId::new(1), Query::Sessions);
-    socket.say(&ClientMessage::Query {
-        request,
-        session: None,
-        query,
-    });
+    let (request, query) = (RequestId::new(1), DaemonRequest::ListSessions);
+    socket.say(&ClientMessage::request(request, query));
     let sessions = socket.wait(|message| match message {
         ServerMessage::Reply {
-            answer: Ok(Answer::Sessions(sessions)),
-            ..
-        } => Some(sessions),
+            answer: Ok(answer), ..
+        } => TypedDaemonRequest::list_sessions().decode(&answer).ok(),
         _ => None,
     });
     assert_eq!(sessions[0].label, label);

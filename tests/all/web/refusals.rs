@@ -6,9 +6,8 @@ use std::path::Path;
 use apex_core::ids::RequestId;
 use apex_core::model::entry::AttachmentKind;
 use apex_core::model::proposal::Change;
-use apex_core::protocol::v2::{
-    ClientMessage, ErrorCode, Hello, ServerMessage, SessionName, Takeover,
-};
+use apex_core::protocol::request::DaemonRequest;
+use apex_core::protocol::{ClientMessage, ErrorCode, Hello, ServerMessage, SessionName, Takeover};
 use apex_core::replica::client::Client;
 use apex_core::text::Span;
 use apex_core::text::edit::Splice;
@@ -181,7 +180,10 @@ fn a_read_only_link_cannot_write_or_reach_another_session() {
     assert_eq!(greeting["readOnly"], true);
     assert_eq!(greeting.get("keys"), None);
     let (request, label) = (RequestId::new(1), "mine".into());
-    socket.say(&ClientMessage::SessionNew { request, label });
+    socket.say(&ClientMessage::request(
+        request,
+        DaemonRequest::CreateSession(label),
+    ));
     let answer = socket.wait(|message| match message {
         ServerMessage::Reply {
             request: id,

@@ -16,7 +16,7 @@ use apex_core::ids::{
 use apex_core::limits;
 use apex_core::model::entry::{Annotation, ApplyLimits, BufferKind, BufferOp};
 use apex_core::model::state::State;
-use apex_core::protocol::v2::{ClientMessage, ServerMessage, SessionName, Takeover};
+use apex_core::protocol::{ClientMessage, ServerMessage, SessionName, Takeover};
 use apex_core::replica::authority::{Authority, Genesis, Output};
 use apex_core::replica::client::{Client, ui_hello};
 use apex_core::replica::node::Node;

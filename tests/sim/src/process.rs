@@ -7,7 +7,7 @@ use apex_core::ids::{
 };
 use apex_core::model::entry::{AttachmentKind, MetaOp};
 use apex_core::model::proposal::{Change, NO_VERSION, Proposal};
-use apex_core::protocol::v2::{Hello, PipeInput, SessionName, Takeover};
+use apex_core::protocol::{Hello, PipeInput, SessionName, Takeover};
 use apex_core::replica::client::Client;
 use apex_core::replica::draft::stored::{Update, Writer};
 use apex_core::replica::pending::{Pending, Role, Task};

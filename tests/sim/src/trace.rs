@@ -1,6 +1,6 @@
 //! What happened in a world: a running hash of all of it, and words for whoever asks to be told.
 
-use apex_core::protocol::v2::ServerMessage;
+use apex_core::protocol::ServerMessage;
 use apex_core::stored;
 
 /// The course of a world.

@@ -31,7 +31,7 @@ use std::collections::{BTreeMap, BTreeSet, BinaryHeap, VecDeque};
 use apex_core::ids::{AttachmentId, BufferId, ConnectionId, Incarnation, SessionId};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::{ApplyLimits, AttachmentKind, BufferKind};
-use apex_core::protocol::v2::Takeover;
+use apex_core::protocol::Takeover;
 use apex_core::replica::authority::{Authority, Genesis, Output};
 use apex_core::replica::client::hashes_of;
 use apex_core::replica::draft::stored::Stored;

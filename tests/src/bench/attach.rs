@@ -6,7 +6,7 @@ use std::path::Path;
 
 use apex_core::ids::{SERVER, Shard};
 use apex_core::model::entry::AttachmentKind;
-use apex_core::protocol::v2::Takeover;
+use apex_core::protocol::Takeover;
 use portable_pty::CommandBuilder;
 use rustix::process::Signal;
 

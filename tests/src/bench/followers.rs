@@ -6,7 +6,7 @@ use std::fs;
 use apex_core::bytes::Bytes;
 use apex_core::ids::{Seq, Shard, ViewId};
 use apex_core::model::entry::AttachmentKind;
-use apex_core::protocol::v2::{ClientMessage, Hello, ServerMessage, SessionName, Takeover};
+use apex_core::protocol::{ClientMessage, Hello, ServerMessage, SessionName, Takeover};
 use apex_core::stored::decode_entry;
 
 use super::BenchError;

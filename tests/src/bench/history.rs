@@ -1,6 +1,6 @@
 //! The costs of file history: in typing, on disk, and to list a file's versions.
 
-use apex_core::protocol::v2::extension::versions::VersionRequest;
+use apex_core::protocol::versions::VersionRequest;
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 

@@ -12,7 +12,7 @@ use apex_core::ids::{BufferId, ConnectionId, Incarnation, Millis, Secret, Sessio
 use apex_core::limits;
 use apex_core::log::SharedRecord;
 use apex_core::model::entry::{ApplyLimits, BufferKind, MetaOp};
-use apex_core::protocol::v2::{ClientMessage, ServerMessage, ToolOrder};
+use apex_core::protocol::{ClientMessage, ServerMessage, ToolOrder};
 use apex_core::replica::authority::{Authority, Genesis, Output};
 use apex_daemon::channels::session::Input;
 use apex_daemon::channels::session_link::SessionLink;

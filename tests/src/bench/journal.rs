@@ -4,6 +4,7 @@
 //! Beside what the machine can do at best, in the same run: a round trip over a socket, and a write
 //! of as many bytes with a sync.
 
+use apex_core::protocol::request::FileRequest;
 use apex_core::replica::buffers;
 use apex_core::replica::judge;
 use std::fs::File;
@@ -12,7 +13,7 @@ use std::os::unix::net::UnixStream;
 
 use apex_core::ids::{Seq, Shard, ViewId};
 use apex_core::model::entry::AttachmentKind;
-use apex_core::protocol::v2::{AckMark, Answer, ClientMessage, Takeover};
+use apex_core::protocol::{AckMark, Answer, Takeover};
 use apex_core::text::Span;
 use apex_core::text::edit::Splice;
 
@@ -111,8 +112,7 @@ pub(super) fn ack(ui: &Peer, shard: Shard, of: impl Fn(&AckMark) -> Seq) -> Seq 
 /// # Errors
 /// The daemon does not open it.
 pub(super) fn open(ui: &mut Peer, path: &str) -> Result<ViewId, BenchError> {
-    let answer = ui.ask(|request| ClientMessage::FileOpen {
-        request,
+    let answer = ui.ask(FileRequest::Open {
         directory: "/".into(),
         path: path.into(),
     });

@@ -4,7 +4,7 @@
 
 use apex_core::ids::{GroupId, Shard};
 use apex_core::model::entry::AttachmentKind;
-use apex_core::protocol::v2::Takeover;
+use apex_core::protocol::Takeover;
 use apex_core::replica::buffers;
 
 use super::BenchError;

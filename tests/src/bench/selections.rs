@@ -8,8 +8,7 @@ use std::collections::VecDeque;
 
 use apex_core::ids::{ConnectionId, Incarnation, Millis, Secret, SessionId, ViewId};
 use apex_core::model::entry::{ApplyLimits, BufferKind};
-use apex_core::protocol::features::Features;
-use apex_core::protocol::v2::{ClientMessage, ServerMessage, SessionName, Takeover};
+use apex_core::protocol::{ClientMessage, ServerMessage, SessionName, Takeover};
 use apex_core::replica::authority::{Authority, Genesis, Output};
 use apex_core::replica::client::ui_hello;
 use apex_core::replica::windows::Placement;
@@ -45,7 +44,7 @@ impl Ui {
             height: 50,
         };
         let mut ui = Self(Model::new(hello, Opening::default(), size, 0));
-        let mut events = VecDeque::from([Event::Connected(Features::ALL)]);
+        let mut events = VecDeque::from([Event::Connected]);
         while let Some(event) = events.pop_front() {
             ui.0.handle(NOW, event);
             for message in ui.finish() {

@@ -11,7 +11,7 @@ use super::table::{Table, figure, ratio};
 use crate::harness::history::History;
 use crate::harness::home::text;
 use crate::harness::{Editor, Home};
-use apex_core::protocol::v2::extension::versions::VersionRequest;
+use apex_core::protocol::versions::VersionRequest;
 
 const CHANGE_COUNT: usize = 10;
 /// Both programs read a file again if it has changed shortly before they last looked.

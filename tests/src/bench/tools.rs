@@ -8,7 +8,7 @@ use std::fs;
 
 use apex_core::ids::{BufferId, ExecId};
 use apex_core::model::entry::{AttachmentKind, BufferKind, MetaOp, Op};
-use apex_core::protocol::v2::{ClientMessage, Takeover};
+use apex_core::protocol::Takeover;
 use apex_core::replica::node::Node;
 use tokio::runtime::Runtime;
 
@@ -83,9 +83,7 @@ impl Stage {
     }
 
     fn request(&mut self, op: MetaOp) -> Result<(), BenchError> {
-        let answer = self
-            .peer
-            .ask(|request| ClientMessage::MetaRequest { request, op });
+        let answer = self.peer.ask(op);
         answer
             .map(drop)
             .map_err(|error| BenchError::Wrong(error.message))

@@ -8,7 +8,9 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use apex_core::model::entry::AttachmentKind;
-use apex_core::protocol::v2::{Answer, Query, SessionName};
+use apex_core::protocol::SessionName;
+use apex_core::protocol::request::{DaemonRequest, Inspection, Request};
+use apex_core::protocol::typed::Typed;
 
 use super::observations;
 use super::peer::{PEER_NAME, Raw};
@@ -42,14 +44,18 @@ impl Barrier {
 fn query_uis(socket: &Path) -> io::Result<()> {
     let mut raw = Raw::open(socket, WAIT)?;
     raw.introduce();
-    let Some(Answer::Sessions(sessions)) = raw.query(None, Query::Sessions)? else {
+    let Typed { request, codec } = DaemonRequest::list_sessions();
+    let Some(Ok(sessions)) = raw.query(request)?.map(|it| codec.decode(&it)) else {
         return Ok(());
     };
     for session in sessions {
         for (id, kind, name, _) in session.attachments {
             // A peer answers only while its test is waiting for it.
             if kind == AttachmentKind::Ui && name != PEER_NAME {
-                raw.query(Some(SessionName::Id(session.id)), Query::Hash(Some(id)))?;
+                raw.query(Request::Inspect(
+                    Some(SessionName::Id(session.id)),
+                    Inspection::Hashes(id),
+                ))?;
             }
         }
     }

@@ -4,9 +4,8 @@ use std::fs;
 use std::path::PathBuf;
 
 use apex_core::model::role::Role;
-use apex_core::protocol::v2::extension::versions::{Contents, FileVersion, VersionRequest};
-use apex_core::protocol::v2::extension::{Request, payload};
-use apex_core::protocol::v2::{Answer, ErrorMessage};
+use apex_core::protocol::versions::{Contents, FileVersion, VersionRequest};
+use apex_core::protocol::{Answer, ErrorMessage, payload};
 
 use super::home::{Home, text};
 use super::peer::Peer;
@@ -30,7 +29,7 @@ impl History {
 
     /// Sends any request.
     pub fn ask(&mut self, request: VersionRequest) -> Result<Answer, ErrorMessage> {
-        self.peer.request(Request::Versions(request))
+        self.peer.ask(request)
     }
 
     /// Returns a file's versions, newest first.

@@ -14,13 +14,10 @@ use apex_core::model::entry::AttachmentKind;
 use apex_core::model::proposal::{Change, Outcome};
 use apex_core::model::role::Role;
 use apex_core::model::state::State;
-use apex_core::protocol::v2::extension::{ClientFrame, Request};
-use apex_core::protocol::v2::{
-    AckMark, Answer, ClientMessage, ErrorCode, ErrorMessage, Hello, Query, ServerMessage,
+use apex_core::protocol::wire::{Frames, Preamble, PreambleReader, encode_client};
+use apex_core::protocol::{
+    AckMark, Answer, Asking, ClientMessage, ErrorCode, ErrorMessage, Hello, ServerMessage,
     SessionName, Takeover,
-};
-use apex_core::protocol::wire::{
-    Frames, Preamble, PreambleReader, encode_client, encode_client_frame,
 };
 use apex_core::replica::client::{Client, ClientEvent};
 use apex_core::text::Span;
@@ -73,16 +70,8 @@ impl Raw {
     }
 
     /// Returns the answer to a query, unless the daemon refuses it or closes the connection.
-    pub(super) fn query(
-        &mut self,
-        session: Option<SessionName>,
-        query: Query,
-    ) -> std::io::Result<Option<Answer>> {
-        self.say(&ClientMessage::Query {
-            request: RequestId::new(1),
-            session,
-            query,
-        });
+    pub(super) fn query(&mut self, query: impl Asking) -> std::io::Result<Option<Answer>> {
+        self.say(&ClientMessage::request(RequestId::new(1), query));
         while let Some(message) = self.listen()? {
             if let ServerMessage::Reply { answer, .. } = message {
                 return Ok(answer.ok());
@@ -199,7 +188,10 @@ impl Peer {
         loop {
             let mut peer = Self::greet(home, kind, takeover, name);
             let is_joined = peer.wait(|peer| {
-                let is_refused = peer.errors.iter().any(|e| e.code == ErrorCode::Retry);
+                let is_refused = peer
+                    .errors
+                    .iter()
+                    .any(|e| matches!(e.code, ErrorCode::Retry | ErrorCode::Stopped));
                 let joined = peer.client.node().map(|_| true);
                 joined.or(is_refused.then_some(false))
             });
@@ -458,32 +450,10 @@ impl Peer {
 
     /// Sends a request and waits for its answer.
     #[track_caller]
-    pub fn ask(
-        &mut self,
-        message: impl FnOnce(RequestId) -> ClientMessage,
-    ) -> Result<Answer, ErrorMessage> {
+    pub fn ask(&mut self, message: impl Asking) -> Result<Answer, ErrorMessage> {
         let request = self.client.next_request();
-        self.raw.say(&message(request));
+        self.raw.say(&message.into_message(request));
         self.wait(|peer| peer.answers.get(&request).cloned())
-    }
-
-    /// Sends an extension request and waits for its answer.
-    #[track_caller]
-    pub fn request(&mut self, request: Request) -> Result<Answer, ErrorMessage> {
-        let id = self.client.next_request();
-        self.raw
-            .bytes(&encode_client_frame(&ClientFrame::Extension(id, request)));
-        self.wait(|peer| peer.answers.get(&id).cloned())
-    }
-
-    /// Asks a question of the session.
-    #[track_caller]
-    pub fn query(&mut self, query: Query) -> Result<Answer, ErrorMessage> {
-        self.ask(|request| ClientMessage::Query {
-            request,
-            session: None,
-            query,
-        })
     }
 
     /// Returns the version of a file's buffer.

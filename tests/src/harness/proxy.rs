@@ -11,8 +11,8 @@ use std::path::PathBuf;
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, mpsc};
 use std::time::{Duration, Instant};
 
-use apex_core::protocol::v2::{ClientMessage, ServerMessage};
-use apex_core::protocol::wire::{Frames, Preamble, PreambleReader};
+use apex_core::protocol::wire::{Frames, PROTOCOL, Preamble, PreambleReader};
+use apex_core::protocol::{ClientMessage, ServerMessage};
 
 use super::home::{Home, PATIENCE};
 
@@ -74,7 +74,7 @@ impl Proxy {
     /// Starts one in front of the user's daemon, which runs already.
     #[must_use]
     pub fn new(home: &Home) -> Self {
-        Self::start(home, None, Delay::default())
+        Self::start(home, false, Delay::default())
     }
 
     /// Like [`Self::new`], but delays everything by half of a round trip in each direction.
@@ -88,16 +88,17 @@ impl Proxy {
     #[must_use]
     pub fn narrow(home: &Home, round_trip: Duration, per_byte: Duration) -> Self {
         let latency = round_trip / 2;
-        Self::start(home, None, Delay { latency, per_byte })
+        Self::start(home, false, Delay { latency, per_byte })
     }
 
-    /// Like [`Self::new`], but presents the daemon as one that lacks extensions.
+    /// Like [`Self::new`], but the daemon seems to speak the next protocol to a program whose file
+    /// has been replaced.
     #[must_use]
-    pub fn old_daemon(home: &Home) -> Self {
-        Self::start(home, Some(Preamble::new("apexd 0.1.0")), Delay::default())
+    pub fn upgrading(home: &Home) -> Self {
+        Self::start(home, true, Delay::default())
     }
 
-    fn start(home: &Home, preamble: Option<Preamble>, delay: Delay) -> Self {
+    fn start(home: &Home, is_upgrading: bool, delay: Delay) -> Self {
         let runtime = home.path().join("proxy");
         DirBuilder::new().mode(0o700).create(&runtime).unwrap();
         let listener = UnixListener::bind(runtime.join("apexd.sock")).unwrap();
@@ -110,16 +111,15 @@ impl Proxy {
                 let Ok(daemon) = UnixStream::connect(&socket) else {
                     return;
                 };
+                let preamble = (is_upgrading && is_replaced(&program)).then(|| Preamble {
+                    protocol: PROTOCOL + 1,
+                    ..Preamble::new("apexd of tomorrow")
+                });
                 let whole = [&program, &daemon].map(|end| end.try_clone().unwrap());
                 all.lock().unwrap().extend(whole);
                 let [up, down] = [&program, &daemon].map(|from| delayed(from, delay));
                 pass(Way::Up, (up, daemon), None, &of_connections);
-                pass(
-                    Way::Down,
-                    (down, program),
-                    preamble.clone(),
-                    &of_connections,
-                );
+                pass(Way::Down, (down, program), preamble, &of_connections);
             }
         });
         Self {
@@ -168,6 +168,13 @@ impl Proxy {
         }
     }
 
+    /// Returns how often a program has attached.
+    #[must_use]
+    pub fn hello_count(&self) -> usize {
+        let is_hello = |it: &&ClientMessage| matches!(it, ClientMessage::Hello(_));
+        self.lock().up.iter().filter(is_hello).count()
+    }
+
     /// Waits until something was said, and returns what `look` found in it.
     #[track_caller]
     pub fn wait<T>(&self, what: &str, mut look: impl FnMut(&Passed) -> Option<T>) -> T {
@@ -182,6 +189,12 @@ impl Proxy {
         let passed = waited.unwrap().0;
         found.unwrap_or_else(|| panic!("{what} did not pass; passed: {passed:#?}"))
     }
+}
+
+fn is_replaced(program: &UnixStream) -> bool {
+    let process = rustix::net::sockopt::socket_peercred(program).unwrap().pid;
+    let path = std::fs::read_link(format!("/proc/{process}/exe"));
+    path.is_ok_and(|path| !path.exists())
 }
 
 /// Returns a stream that repeats what another one reads, after a delay.

@@ -1,7 +1,7 @@
 //! Asking the daemon: requests and their answers on one connection, without joining a session.
 
 use std::cell::RefCell;
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use std::ffi::OsStr;
 use std::io::Write;
 use std::path::PathBuf;
@@ -14,15 +14,17 @@ use apex_client::path::{name_of, path_of};
 use apex_commands::exec::path::expand_home;
 use apex_replica::ids::RequestId;
 use apex_replica::model::registry::RegistryOp;
-use apex_replica::protocol::features::Feature;
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::typed::{Payload, Typed};
-use apex_replica::protocol::v2::{
-    Answer, BufferInfo, ClientMessage, ErrorCode, Query, ServerMessage, SessionInfo, SessionName,
+use apex_replica::protocol::event::Topic;
+use apex_replica::protocol::request::{DaemonRequest, Inspection, Request};
+use apex_replica::protocol::typed::{Payload, Typed};
+use apex_replica::protocol::{
+    Answer, Asking, BufferInfo, ClientMessage, DaemonStatus, ErrorCode, ServerMessage, SessionInfo,
+    SessionName,
 };
 use apex_replica::timeouts::Deadline;
 use tokio::time::timeout;
 
+use crate::daemon;
 use crate::error::CliError;
 use crate::output::Output;
 use crate::place::Place;
@@ -74,8 +76,8 @@ impl Context {
     ) -> Result<Self, CliError> {
         let mut context = Self::new(route, session, "/".into());
         let mut asker = Asker::new(link);
-        match asker.figures().await {
-            Ok(mut figures) => context.directory.extend(figures.remove("home")),
+        match asker.status().await {
+            Ok(daemon) => context.directory.push(daemon.home),
             // ssh has been forced to run `apex proxy --read-only`.
             Err(CliError::Answer(error)) if error.code == ErrorCode::Denied => {}
             Err(error) => return Err(error),
@@ -118,13 +120,15 @@ impl Context {
     }
 }
 
-/// What to do when no daemon runs.
+/// What to do when no daemon runs. One of an earlier protocol is replaced, unless noted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Missing {
     /// Start it.
     Start,
     /// Fail: what is asked for cannot be there.
     Fail,
+    /// Fail, also if an older daemon runs. A viewer changes nothing.
+    Untouched,
 }
 
 /// A connection with requests on it.
@@ -144,9 +148,18 @@ impl Asker {
         if let Some(first) = context.first.take() {
             return Ok(first);
         }
-        let link = match missing {
-            Missing::Start => context.route.connect_or_start().await?,
-            Missing::Fail => context.route.connect().await?,
+        let connect = async || match missing {
+            Missing::Start => context.route.connect_or_start().await,
+            Missing::Fail | Missing::Untouched => context.route.connect().await,
+        };
+        let link = match (connect().await, &context.route) {
+            (Err(error), Route::Socket(directory, _))
+                if error.is_daemon_older() && missing != Missing::Untouched =>
+            {
+                Box::pin(daemon::replace_older(directory)).await?;
+                connect().await?
+            }
+            (link, _) => link?,
         };
         Ok(Self::new(link))
     }
@@ -183,14 +196,14 @@ impl Asker {
         self.aside.pop_front()
     }
 
-    /// Sends the request that `message` makes of an id, and waits for its answer.
+    /// Sends a request and waits for its answer.
     ///
     /// # Errors
     /// [`CliError::Answer`] when the daemon refuses, [`CliError::Silent`] when it says nothing.
     pub async fn ask(
         &mut self,
         what: &'static str,
-        message: impl FnOnce(RequestId) -> ClientMessage,
+        message: impl Asking,
     ) -> Result<Answer, CliError> {
         self.ask_for((what, ANSWER_SECONDS), message).await
     }
@@ -202,69 +215,31 @@ impl Asker {
     pub async fn ask_for(
         &mut self,
         (what, seconds): (&'static str, u64),
-        message: impl FnOnce(RequestId) -> ClientMessage,
+        message: impl Asking,
     ) -> Result<Answer, CliError> {
         let request = self.begin(message)?;
         within(seconds, what, self.answer(request)).await
     }
 
-    /// Sends an extension request and waits for its answer.
-    pub(crate) async fn ask_extension(
-        &mut self,
-        what: &'static str,
-        request: Request,
-    ) -> Result<Answer, CliError> {
-        let id = self.send_extension(request)?;
-        within(ANSWER_SECONDS, what, self.answer(id)).await
-    }
-
-    /// Like [`Self::ask_extension`]. An answer of another type is [`CliError::Unexpected`].
+    /// Like [`Self::ask`]. An answer of another type is [`CliError::Unexpected`].
     pub(crate) async fn ask_typed<T: Payload>(
         &mut self,
         what: &'static str,
-        Typed { request, codec }: Typed<Request, T>,
+        Typed { request, codec }: Typed<impl Asking, T>,
     ) -> Result<T, CliError> {
-        let answer = self.ask_extension(what, request).await?;
+        let answer = self.ask(what, request).await?;
         codec.decode(&answer).or(Err(CliError::Unexpected(what)))
     }
 
-    /// Fails if the daemon would journal a private buffer like any other.
-    pub(super) fn require_private_support(&self) -> Result<(), CliError> {
-        if !self.link.features().has(Feature::PrivateBuffers) {
-            return Err(CliError::Answer(
-                apex_replica::replica::private::unsupported(),
-            ));
-        }
-        Ok(())
-    }
-
-    pub(super) fn daemon_has(&self, feature: Feature) -> bool {
-        self.link.features().has(feature)
-    }
-
-    /// Sends an extension request without waiting. Returns the id of its reply.
-    pub(crate) fn send_extension(&mut self, request: Request) -> Result<RequestId, CliError> {
-        self.last_request = self.last_request.next();
-        self.link.send_extension(self.last_request, request)?;
-        Ok(self.last_request)
-    }
-
-    /// Asks something of a session, or of the daemon.
-    ///
-    /// # Errors
-    /// As [`Self::ask`].
-    pub async fn query(
+    /// Like [`Self::ask_typed`], about the named session.
+    pub(crate) async fn inspect<T: Payload>(
         &mut self,
         what: &'static str,
-        session: Option<SessionName>,
-        query: Query,
-    ) -> Result<Answer, CliError> {
-        self.ask(what, |request| ClientMessage::Query {
-            request,
-            session,
-            query,
-        })
-        .await
+        session: SessionName,
+        inspection: Typed<Inspection, T>,
+    ) -> Result<T, CliError> {
+        let request = inspection.map(|it| Request::Inspect(Some(session), it));
+        self.ask_typed(what, request).await
     }
 
     /// Orders something that has no more to say than that it was done.
@@ -274,7 +249,7 @@ impl Asker {
     pub async fn order(
         &mut self,
         what: &'static str,
-        message: impl FnOnce(RequestId) -> ClientMessage,
+        message: impl Asking,
     ) -> Result<Vec<String>, CliError> {
         match self.ask(what, message).await? {
             Answer::Done => Ok(Vec::new()),
@@ -283,20 +258,13 @@ impl Asker {
         }
     }
 
-    /// Returns the daemon's figures, by name.
+    /// Describes the daemon.
     ///
     /// # Errors
     /// As [`Self::ask`].
-    pub async fn figures(&mut self) -> Result<BTreeMap<String, String>, CliError> {
-        let what = "the status request";
-        let Answer::Lines(lines) = self.query(what, None, Query::Status).await? else {
-            return Err(CliError::Unexpected(what));
-        };
-        let figure = |line: String| {
-            let (name, figure) = line.split_once(' ')?;
-            Some((name.to_owned(), figure.to_owned()))
-        };
-        Ok(lines.into_iter().filter_map(figure).collect())
+    pub async fn status(&mut self) -> Result<DaemonStatus, CliError> {
+        self.ask_typed("the status request", DaemonRequest::status())
+            .await
     }
 
     /// Returns the sessions.
@@ -305,10 +273,7 @@ impl Asker {
     /// As [`Self::ask`].
     pub async fn sessions(&mut self) -> Result<Vec<SessionInfo>, CliError> {
         let what = "the session list request";
-        match self.query(what, None, Query::Sessions).await? {
-            Answer::Sessions(sessions) => Ok(sessions),
-            _ => Err(CliError::Unexpected(what)),
-        }
+        self.ask_typed(what, DaemonRequest::list_sessions()).await
     }
 
     /// Follows the registry until the daemon ends: tells what happens to each session, at first
@@ -321,11 +286,7 @@ impl Asker {
         mut tell: impl FnMut(&RegistryOp, &str) -> Result<(), CliError>,
     ) -> Result<(), CliError> {
         let what = "the registry request";
-        let request = self.begin(|request| ClientMessage::Query {
-            request,
-            session: None,
-            query: Query::Registry,
-        })?;
+        let request = self.begin(Topic::Sessions)?;
         let Answer::Registry(mut registry) =
             within(ANSWER_SECONDS, what, self.answer(request)).await?
         else {
@@ -378,13 +339,8 @@ impl Asker {
     pub async fn buffers(&mut self, context: &Context) -> Result<Vec<BufferInfo>, CliError> {
         self.check_session(context).await?;
         let what = "the buffer list request";
-        match self
-            .query(what, Some(context.session_name()), Query::Session)
-            .await?
-        {
-            Answer::Session { buffers, .. } => Ok(buffers),
-            _ => Err(CliError::Unexpected(what)),
-        }
+        let summary = self.inspect(what, context.session_name(), Inspection::summary());
+        Ok(summary.await?.buffers)
     }
 
     /// Copies the bytes that answer a query to an output; every piece has its own time limit.
@@ -395,7 +351,7 @@ impl Asker {
         &mut self,
         what: &'static str,
         context: &Context,
-        query: Query,
+        query: Inspection,
         output: &mut Output<W>,
     ) -> Result<(), CliError> {
         let session = Some(context.session_name());
@@ -407,21 +363,17 @@ impl Asker {
     ///
     /// # Errors
     /// As [`Self::ask`].
-    pub async fn skip(&mut self, what: &'static str, query: Query) -> Result<(), CliError> {
+    pub async fn skip(&mut self, what: &'static str, query: Inspection) -> Result<(), CliError> {
         self.pieces(what, (None, query), |_| Ok(())).await
     }
 
     async fn pieces(
         &mut self,
         what: &'static str,
-        (session, query): (Option<SessionName>, Query),
+        (session, query): (Option<SessionName>, Inspection),
         mut take: impl FnMut(&[u8]) -> Result<(), CliError>,
     ) -> Result<(), CliError> {
-        let request = self.begin(|request| ClientMessage::Query {
-            request,
-            session,
-            query,
-        })?;
+        let request = self.begin(Request::Inspect(session, query))?;
         loop {
             let answer = within(ANSWER_SECONDS, what, self.answer(request)).await?;
             let Answer::Piece { bytes, is_last } = answer else {
@@ -455,12 +407,10 @@ impl Asker {
         }
     }
 
-    fn begin(
-        &mut self,
-        message: impl FnOnce(RequestId) -> ClientMessage,
-    ) -> Result<RequestId, CliError> {
+    /// Sends a request without waiting. Returns the id of its reply.
+    pub(crate) fn begin(&mut self, message: impl Asking) -> Result<RequestId, CliError> {
         self.last_request = self.last_request.next();
-        self.link.send(&message(self.last_request))?;
+        self.link.send(&message.into_message(self.last_request))?;
         Ok(self.last_request)
     }
 

@@ -1,10 +1,9 @@
 //! `apex cat`: the bytes of a buffer, as they would be written to its file.
 
-use apex_replica::protocol::v2::Query;
-
 use crate::ask::{Asker, Context, Missing};
 use crate::error::CliError;
 use crate::output::Output;
+use apex_replica::protocol::request::Inspection;
 
 /// Prints the exact contents of a buffer.
 #[derive(Debug, clap::Args)]
@@ -25,7 +24,7 @@ pub(super) async fn run(
 ) -> Result<(), CliError> {
     let mut asker = Asker::connect(context, Missing::Fail).await?;
     let buffer = super::lookup::buffer(&mut asker, context, &arguments.buffer).await?;
-    let query = Query::Text(buffer.id.to_string());
+    let query = Inspection::Text(buffer.id.to_string());
     asker
         .copy("the buffer contents request", context, query, output)
         .await

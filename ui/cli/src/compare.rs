@@ -9,12 +9,9 @@ use apex_client::path::{name_of, path_of};
 use apex_commands::exec::path::join;
 use apex_replica::ids::WindowId;
 use apex_replica::model::proposal::Change;
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::comparison::{
-    ComparisonRequest, Pairing, command_for, name_for,
-};
-use apex_replica::protocol::v2::extension::exec::{Mode, Submission};
-use apex_replica::protocol::v2::extension::typed::Typed;
+use apex_replica::protocol::comparison::{ComparisonRequest, Pairing, command_for, name_for};
+use apex_replica::protocol::exec::{Mode, Submission};
+use apex_replica::protocol::typed::Typed;
 use apex_sys::private::Draft;
 
 use crate::ask::{Asker, Context, Missing};
@@ -56,8 +53,8 @@ pub(super) async fn run(
     let needs_ui = wait::needs_own_ui(&mut asker, context, is_inside).await?;
     let mut following = Following::join(asker, context, NAME).await?;
     following.begin_in(context).await?;
-    let Typed { request, codec } = ComparisonRequest::pair(paths.clone()).map(Request::Comparison);
-    let answer = following.ask_extension("the comparison", request).await?;
+    let Typed { request, codec } = ComparisonRequest::pair(paths.clone());
+    let answer = following.ask("the comparison", request).await?;
     if codec.decode(&answer) == Ok(Pairing::Directories(Vec::new())) {
         output.line("the directories have the same files")?;
         return following.leave().await;

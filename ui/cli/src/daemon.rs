@@ -1,18 +1,21 @@
 //! `apex daemon`: starting, ending and looking at the daemon by hand.
 
+mod incumbent;
 mod private;
 mod terminals;
+mod upgrade;
 
-use rustix::process::{Pid, Signal, kill_process};
-
-pub(super) use self::private::unsaved_private;
+pub(super) use self::incumbent::{Incumbent, Terminals};
 pub(super) use self::terminals::{start_for_terminals, terminal_count};
+pub(super) use self::upgrade::replace_older;
 use crate::ask::{Asker, Context, Missing};
 use crate::error::CliError;
 use crate::output::Output;
-use crate::status;
+use crate::{discovery, status, web};
 use apex_client::link::LinkError;
 use apex_client::link::start::Launch;
+use apex_replica::protocol::DaemonStatus;
+use apex_replica::protocol::wire::Preamble;
 
 /// Starts, stops and inspects the daemon.
 ///
@@ -37,8 +40,8 @@ enum Order {
     Logs,
 }
 
-#[derive(Debug, Default, clap::Args)]
-pub(super) struct Consent {
+#[derive(Debug, clap::Args)]
+struct Consent {
     /// Goes ahead without asking, even if unsaved private text is lost.
     #[arg(long)]
     force: bool,
@@ -57,27 +60,22 @@ pub(super) async fn run(
         Order::Start | Order::Restart(_) => {
             if let Order::Restart(consent) = &arguments.order {
                 Launch::of_process().map_err(LinkError::Start)?;
-                match Asker::connect(context, Missing::Fail).await {
+                match Incumbent::find(&discovery::runtime_dir()?).await {
                     Err(CliError::Link(LinkError::NoDaemon { .. })) => {}
-                    asker => stop(asker?, true, consent).await?,
+                    daemon => stop(not_newer(daemon?, consent)?, Terminals::Keep, consent)?,
                 }
             }
             let mut asker = Asker::connect(context, Missing::Start).await?;
-            let figures = asker.figures().await?;
-            let figure = |name| figures.get(name).map_or("", String::as_str);
-            output.line(format_args!(
-                "apexd runs as process {}, at {}",
-                figure("process"),
-                figure("socket")
-            ))
+            web::renew_gateways(None).await;
+            let DaemonStatus {
+                process, socket, ..
+            } = asker.status().await?;
+            output.line(format_args!("apexd runs as process {process}, at {socket}"))
         }
-        Order::Stop(consent) => {
-            let asker = Asker::connect(context, start_for_terminals(context)).await?;
-            stop(asker, false, consent).await
-        }
+        Order::Stop(consent) => stop(find(context).await?, Terminals::End, consent),
         Order::Status(arguments) => status::run(context, arguments, output).await,
         Order::Logs => {
-            let runtime = super::discovery::runtime_dir()?;
+            let runtime = discovery::runtime_dir()?;
             // It is there once the newest one has been long.
             if let Ok(bytes) = std::fs::read(runtime.older_log()) {
                 output.bytes(&bytes)?;
@@ -95,35 +93,34 @@ pub(super) async fn run(
     }
 }
 
-/// Ends the daemon, and returns when it has closed the connection: its sessions are kept then.
-pub(super) async fn stop(
-    mut asker: Asker,
-    keeps_terminals: bool,
-    consent: &Consent,
-) -> Result<(), CliError> {
-    let what = "the process id request";
-    let figures = asker.figures().await?;
-    let process = figures.get("process").and_then(|id| id.parse().ok());
-    let process = process.and_then(Pid::from_raw);
-    let process = process.ok_or(CliError::Unexpected(what))?;
+/// Returns the running daemon. If it was killed, another is started for the terminals that it left.
+pub(super) async fn find(context: &Context) -> Result<Incumbent, CliError> {
+    let directory = discovery::runtime_dir()?;
+    match Incumbent::find(&directory).await {
+        Err(CliError::Link(LinkError::NoDaemon { .. })) => {
+            Asker::connect(context, start_for_terminals(context)).await?;
+            Incumbent::find(&directory).await
+        }
+        found => found,
+    }
+}
+
+/// Refuses to put an older daemon in the place of a newer one, whose sessions it may not read.
+fn not_newer(daemon: Incumbent, consent: &Consent) -> Result<Incumbent, LinkError> {
+    let ours = Preamble::new(concat!("apex ", env!("CARGO_PKG_VERSION")));
+    if ours.is_older_than(daemon.preamble()) && !consent.force {
+        let theirs = daemon.preamble().clone();
+        return Err(LinkError::Mismatch { ours, theirs });
+    }
+    Ok(daemon)
+}
+
+fn stop(daemon: Incumbent, terminals: Terminals, consent: &Consent) -> Result<(), CliError> {
     if !consent.force {
-        private::check(&mut asker).await?;
-    }
-    let is_handover = keeps_terminals && figures.contains_key("handover");
-    if keeps_terminals && !is_handover && !consent.force {
-        terminals::warn_too_old()?;
-    }
-    let signal = if is_handover {
-        Signal::USR1
-    } else {
-        Signal::TERM
-    };
-    kill_process(process, signal).map_err(|error| CliError::System(error.into()))?;
-    loop {
-        match asker.receive().await {
-            Ok(_) => {}
-            Err(CliError::Link(LinkError::Closed(_))) => return Ok(()),
-            Err(error) => return Err(error),
+        private::check(&daemon)?;
+        if terminals == Terminals::Keep && !daemon.hands_over() {
+            terminals::warn_too_old()?;
         }
     }
+    daemon.stop(terminals)
 }

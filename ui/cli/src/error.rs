@@ -9,8 +9,8 @@ use apex_client::link::LinkError;
 use apex_client::link::runtime::RuntimeDirError;
 use apex_client::tui::UiError;
 use apex_replica::model::proposal::Refusal;
-use apex_replica::protocol::v2::wording::programs::failure_line;
-use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_replica::protocol::wording::programs::failure_line;
+use apex_replica::protocol::{ErrorCode, ErrorMessage};
 
 /// Exit codes, as the help text tells them.
 pub(crate) const EXIT_CODES: &str = "\
@@ -149,6 +149,7 @@ impl CliError {
                 | ErrorCode::System
                 | ErrorCode::Limit
                 | ErrorCode::Retry
+                | ErrorCode::Stopped
                 | ErrorCode::Withdrawn => 1,
             },
         }

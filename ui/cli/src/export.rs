@@ -1,9 +1,9 @@
 //! `apex export`: a session as a file.
 
+use apex_replica::protocol::request::Inspection;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use apex_replica::protocol::v2::Query;
 use apex_sys::private::Draft;
 
 use crate::ask::{Asker, Context, Missing};
@@ -46,7 +46,7 @@ pub(super) async fn run(
     asker.check_session(&context).await?;
     let path = match &arguments.file {
         Some(path) if path.as_os_str() == "-" => {
-            return asker.copy(WHAT, &context, Query::Export, output).await;
+            return asker.copy(WHAT, &context, Inspection::Export, output).await;
         }
         Some(path) => path.clone(),
         None => PathBuf::from(format!("{}.apex", arguments.name.replace('/', "-"))),
@@ -54,7 +54,7 @@ pub(super) async fn run(
     let draft = begin(&path, arguments.force)?;
     let mut written = Output::new(draft.file());
     tokio::select! {
-        copied = asker.copy(WHAT, &context, Query::Export, &mut written) => copied?,
+        copied = asker.copy(WHAT, &context, Inspection::Export, &mut written) => copied?,
         interrupt = tokio::signal::ctrl_c() => {
             interrupt.map_err(CliError::System)?;
             return Err(fail(&path)(io::ErrorKind::Interrupted.into()));

@@ -7,27 +7,21 @@
 use std::collections::{BTreeSet, VecDeque};
 use std::time::Duration;
 
-use apex_commands::exec::path::directory_of;
 use apex_replica::bytes::Bytes;
 use apex_replica::ids::{
     AttachmentId, BufferId, ProposalId, RequestId, SERVER, Shard, Version, WindowId,
 };
 use apex_replica::limits;
-use apex_replica::log::{Record, SharedRecord};
-use apex_replica::model::buffer::errors_name;
+use apex_replica::log::SharedRecord;
 use apex_replica::model::entry::{BufferKind, BufferOp, MetaOp, Op};
 use apex_replica::model::proposal::{Change, Landed, Outcome, Refusal};
-use apex_replica::protocol::features::Feature;
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::exec::{Mode, Submission};
-use apex_replica::protocol::v2::extension::typed::{self, Payload, Typed};
-use apex_replica::protocol::v2::wording::is_file_error;
-use apex_replica::protocol::v2::{
-    Answer, ClientMessage, ErrorCode, ErrorMessage, Hello, Query, ServerMessage,
-};
+use apex_replica::protocol::event::Topic;
+use apex_replica::protocol::exec::{Mode, Submission};
+use apex_replica::protocol::request::{CommandRequest, FileRequest, Inspection, Request};
+use apex_replica::protocol::typed::{self, Payload, Typed};
+use apex_replica::protocol::{Answer, Asking, ClientMessage, ErrorMessage, Hello, ServerMessage};
 use apex_replica::replica::client::{Client, ClientEvent};
 use apex_replica::replica::node::Node;
-use apex_replica::replica::private::is_private_name;
 use apex_replica::timeouts::Deadline;
 use tokio::time::Instant;
 
@@ -68,8 +62,6 @@ enum FileError {
     NotSubscribed,
     Subscribed(RequestId),
     Received(ErrorMessage),
-    /// The daemon predates subscriptions and reports failures only as text in `+Errors`.
-    Unsupported,
 }
 
 /// What the daemon opened.
@@ -200,19 +192,15 @@ impl Following {
         path: &str,
         is_private: bool,
     ) -> Result<Opened, CliError> {
-        if is_private || is_private_name(self.node().state(), path) {
-            self.asker.require_private_support()?;
-        }
         let what = "the open request";
-        let message = |request| ClientMessage::FileOpen {
-            request,
+        let message = FileRequest::Open {
             directory: "/".into(),
             path: path.into(),
         };
         let known: BTreeSet<BufferId> = self.node().state().buffers().map(|(id, _)| id).collect();
         let file = if is_private {
-            let Typed { request, codec } = Request::open_private(path.into());
-            codec.decode(&self.ask_extension(what, request).await?).ok()
+            let Typed { request, codec } = FileRequest::open_private(path.into());
+            codec.decode(&self.ask(what, request).await?).ok()
         } else {
             match self.asker.ask(what, message).await? {
                 Answer::Opened { buffer, is_new } => Some(typed::Opened { buffer, is_new }),
@@ -234,8 +222,14 @@ impl Following {
             (true, true) => Reading::Unknown,
         };
         match reading {
-            Reading::Goes => self.subscribe(Request::LoadError(buffer))?,
-            Reading::Unknown => self.subscribe(Request::NextFileError(buffer))?,
+            Reading::Goes => self.subscribe(Topic::FileError {
+                buffer,
+                includes_past: true,
+            })?,
+            Reading::Unknown => self.subscribe(Topic::FileError {
+                buffer,
+                includes_past: false,
+            })?,
             Reading::Done => self.file_error = FileError::NotSubscribed,
         }
         Ok(Opened {
@@ -249,7 +243,7 @@ impl Following {
     ///
     /// # Errors
     /// [`CliError::Refused`] with the daemon's error if the load failed.
-    pub async fn read_to_end(&mut self, opened: Opened, name: &str) -> Result<(), CliError> {
+    pub async fn read_to_end(&mut self, opened: Opened) -> Result<(), CliError> {
         if opened.reading == Reading::Unknown {
             self.wait_for_text(opened.buffer).await?;
         }
@@ -258,22 +252,20 @@ impl Following {
             buffer.is_none_or(|buffer| buffer.saved().is_some())
         };
         while opened.reading == Reading::Goes && !is_saved(self) {
-            if let Some(failure) = self.failure(name) {
+            if let Some(failure) = self.failure() {
                 return Err(failure);
             }
             within(DECIDE_SECONDS, "the open request", self.step()).await?;
         }
-        self.failure(name).map_or(Ok(()), Err)
+        self.failure().map_or(Ok(()), Err)
     }
 
     /// Proposes saving a buffer, and waits until the save has succeeded or failed.
-    pub(super) async fn put(
-        &mut self,
-        buffer: BufferId,
-        version: Version,
-        name: &str,
-    ) -> Result<(), CliError> {
-        self.subscribe(Request::NextFileError(buffer))?;
+    pub(super) async fn put(&mut self, buffer: BufferId, version: Version) -> Result<(), CliError> {
+        self.subscribe(Topic::FileError {
+            buffer,
+            includes_past: false,
+        })?;
         self.propose(vec![Change::Put { buffer, version }]).await?;
         let is_saved = |record: &SharedRecord| {
             matches!(
@@ -283,7 +275,7 @@ impl Following {
             )
         };
         while !self.records.iter().any(is_saved) {
-            if let Some(failure) = self.failure(name) {
+            if let Some(failure) = self.failure() {
                 return Err(failure);
             }
             within(DECIDE_SECONDS, "the save request", self.step()).await?;
@@ -299,14 +291,14 @@ impl Following {
         }
     }
 
-    fn subscribe(&mut self, request: Request) -> Result<(), CliError> {
-        self.file_error = FileError::Subscribed(self.asker.send_extension(request)?);
+    fn subscribe(&mut self, request: Topic) -> Result<(), CliError> {
+        self.file_error = FileError::Subscribed(self.asker.begin(request)?);
         Ok(())
     }
 
     async fn wait_for_text(&mut self, buffer: BufferId) -> Result<(), CliError> {
         let what = "the buffer contents request";
-        let query = Query::Text(buffer.to_string());
+        let query = Inspection::Text(buffer.to_string());
         self.asker.skip(what, query).await?;
         self.catch_up()
     }
@@ -361,15 +353,15 @@ impl Following {
     /// They have been accepted, so it is not an error if the UI fails to answer.
     pub(super) async fn await_keyboard(&mut self) {
         let lease = self.node().log().lease(Shard::Layout);
-        if lease.is_none_or(|it| it.holder == SERVER) || !self.daemon_has(Feature::Causes) {
+        if lease.is_none_or(|it| it.holder == SERVER) {
             return;
         }
         let decided = async {
-            self.begin_request(Request::RunCommand(Submission {
+            self.begin_request(Request::Command(CommandRequest::Run(Submission {
                 window: WindowId::default(),
                 text: String::new(),
                 mode: Mode::Execute,
-            }))?;
+            })))?;
             while self.take_reply().is_none() {
                 self.step().await?;
             }
@@ -383,20 +375,17 @@ impl Following {
     /// # Errors
     /// Why the daemon refused.
     pub async fn request(&mut self, what: &'static str, op: MetaOp) -> Result<(), CliError> {
-        let message = |request| ClientMessage::MetaRequest { request, op };
+        let message = op;
         self.asker.order(what, message).await?;
         self.catch_up()
     }
 
     /// Returns the error of the current load or save, if it has failed. Discards unread entries.
-    fn failure(&mut self, name: &str) -> Option<CliError> {
-        let records = std::mem::take(&mut self.records);
+    fn failure(&mut self) -> Option<CliError> {
+        self.records.clear();
         let message = match &self.file_error {
             FileError::NotSubscribed | FileError::Subscribed(_) => return None,
             FileError::Received(error) => error.message.clone(),
-            FileError::Unsupported => records
-                .iter()
-                .find_map(|record| self.complaint(record, name))?,
         };
         // Scripts rely on exit code 4 for every failed load or save, whatever the cause.
         Some(Refusal::Refused(message).into())
@@ -432,24 +421,6 @@ impl Following {
         Ok(())
     }
 
-    /// Returns what an entry adds about a file to `+Errors` of its directory.
-    ///
-    /// This is a guess from the text, for daemons that cannot report file errors directly.
-    #[must_use]
-    pub fn complaint(&self, record: &Record, name: &str) -> Option<String> {
-        let Shard::Buffer(id) = record.shard else {
-            return None;
-        };
-        let Op::Buffer(BufferOp::Edit { splices, .. }) = &record.entry.op else {
-            return None;
-        };
-        if self.node().state().buffer(id)?.name() != errors_about(name) {
-            return None;
-        }
-        let words: String = splices.iter().map(|splice| splice.text.as_str()).collect();
-        is_file_error(&words, name).then(|| words.trim().to_owned())
-    }
-
     /// Takes what came behind an answer.
     fn catch_up(&mut self) -> Result<(), CliError> {
         while let Some(message) = self.asker.set_aside() {
@@ -458,28 +429,13 @@ impl Following {
         Ok(())
     }
 
-    pub(super) fn daemon_has(&self, feature: Feature) -> bool {
-        self.asker.daemon_has(feature)
-    }
-
     /// Sends a request and waits for its answer.
     pub(super) async fn ask(
         &mut self,
         what: &'static str,
-        message: impl FnOnce(RequestId) -> ClientMessage,
+        message: impl Asking,
     ) -> Result<Answer, CliError> {
         let answer = self.asker.ask(what, message).await?;
-        self.catch_up()?;
-        Ok(answer)
-    }
-
-    /// Sends an extension request and waits for its first answer.
-    pub(super) async fn ask_extension(
-        &mut self,
-        what: &'static str,
-        request: Request,
-    ) -> Result<Answer, CliError> {
-        let answer = self.asker.ask_extension(what, request).await?;
         self.catch_up()?;
         Ok(answer)
     }
@@ -487,15 +443,15 @@ impl Following {
     pub(super) async fn ask_typed<T: Payload>(
         &mut self,
         what: &'static str,
-        typed: Typed<Request, T>,
+        typed: Typed<impl Asking, T>,
     ) -> Result<T, CliError> {
-        let answer = self.ask_extension(what, typed.request).await?;
+        let answer = self.ask(what, typed.request).await?;
         typed.codec.decode(&answer).map_err(CliError::Answer)
     }
 
     /// Sends a request that may take arbitrarily long. See [`Self::take_reply`].
-    pub(super) fn begin_request(&mut self, request: Request) -> Result<(), CliError> {
-        self.awaited = Some(self.asker.send_extension(request)?);
+    pub(super) fn begin_request(&mut self, request: impl Asking) -> Result<(), CliError> {
+        self.awaited = Some(self.asker.begin(request)?);
         Ok(())
     }
 
@@ -521,11 +477,7 @@ impl Following {
         } = &message
             && self.file_error == FileError::Subscribed(*request)
         {
-            self.file_error = if error.code == ErrorCode::Protocol {
-                FileError::Unsupported
-            } else {
-                FileError::Received(error.clone())
-            };
+            self.file_error = FileError::Received(error.clone());
             return Ok(());
         }
         let mut answers = Vec::new();
@@ -571,28 +523,5 @@ impl Following {
     pub async fn leave(mut self) -> Result<(), CliError> {
         self.asker.send(&ClientMessage::Detach)?;
         self.asker.leave().await
-    }
-}
-
-/// Returns the name of the window that messages about a file go to.
-fn errors_about(name: &str) -> String {
-    let name = name.strip_suffix('/').unwrap_or(name);
-    errors_name(directory_of(name))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn messages_about_a_file_are_looked_for_in_its_directory() {
-        for (name, expect) in [
-            ("/a/b", "/a/+Errors"),
-            ("/a", "/+Errors"),
-            ("/a/b/", "/a/+Errors"),
-            ("", "/+Errors"),
-        ] {
-            assert_eq!(errors_about(name), expect, "{name}");
-        }
     }
 }

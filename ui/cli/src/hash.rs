@@ -1,7 +1,8 @@
 //! `apex hash`: where each log stands and what state it makes, as one party computed it.
 
-use apex_replica::ids::AttachmentId;
-use apex_replica::protocol::v2::{Answer, Query, ShardHash};
+use apex_replica::ids::{AttachmentId, SERVER};
+use apex_replica::protocol::ShardHash;
+use apex_replica::protocol::request::Inspection;
 use serde::Serialize;
 
 use crate::ask::{Asker, Context, Missing};
@@ -35,14 +36,9 @@ pub(super) async fn run(
     let what = "the hash request";
     let mut asker = Asker::connect(context, Missing::Fail).await?;
     asker.check_session(context).await?;
-    let query = Query::Hash(arguments.attachment.map(AttachmentId::new));
-    let answer = asker
-        .query(what, Some(context.session_name()), query)
-        .await?;
-    let Answer::Hashes { of, shards, state } = answer else {
-        return Err(CliError::Unexpected(what));
-    };
-    Hashes::new(of, &shards, &state).print(arguments.json, output)
+    let query = Inspection::hashes(arguments.attachment.map_or(SERVER, AttachmentId::new));
+    let found = asker.inspect(what, context.session_name(), query).await?;
+    Hashes::new(found.of, &found.shards, &found.state).print(arguments.json, output)
 }
 
 /// What one party computed, as it is printed.

@@ -6,12 +6,12 @@ use std::io::{self, IsTerminal as _};
 use std::path::Path;
 
 use apex_replica::ids::WindowId;
-use apex_replica::protocol::v2::ErrorCode;
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::exec::{Mode, Submission};
-use apex_replica::protocol::v2::extension::timeline::Since;
-use apex_replica::protocol::v2::extension::typed::{Lines, Payload, Typed};
-use apex_replica::protocol::v2::extension::versions::VersionRequest;
+use apex_replica::protocol::ErrorCode;
+use apex_replica::protocol::exec::{Mode, Submission};
+use apex_replica::protocol::request::DaemonRequest;
+use apex_replica::protocol::timeline::Since;
+use apex_replica::protocol::typed::{Lines, Payload, Typed};
+use apex_replica::protocol::versions::VersionRequest;
 use apex_replica::stored::history::Remark;
 use apex_replica::text::name;
 use serde::Serialize;
@@ -336,8 +336,9 @@ impl History<'_> {
     /// Returns canonical paths, as the daemon's answers have them.
     async fn resolve(&mut self, names: &[String]) -> Result<Vec<String>, CliError> {
         let paths = names.iter().map(|it| self.context.absolute(it));
-        let Typed { request, codec } = Request::resolve_paths(paths.collect::<Result<_, _>>()?);
-        let answer = self.following.ask_extension(WHAT, request).await?;
+        let Typed { request, codec } =
+            DaemonRequest::resolve_paths(paths.collect::<Result<_, _>>()?);
+        let answer = self.following.ask(WHAT, request).await?;
         match codec.decode(&answer) {
             Ok(Lines(paths)) if paths.len() == names.len() => Ok(paths),
             _ => Err(CliError::Unexpected(WHAT)),
@@ -347,8 +348,8 @@ impl History<'_> {
     async fn mark(&mut self, name: String, project: &Project) -> Result<(), CliError> {
         let directory = self.context.absolute(&project.directory)?;
         let mut result = json!({"name": name});
-        let Typed { request, codec } = VersionRequest::mark(directory, name).map(Request::Versions);
-        let answer = self.following.ask_extension(WHAT, request).await?;
+        let Typed { request, codec } = VersionRequest::mark(directory, name);
+        let answer = self.following.ask(WHAT, request).await?;
 
         // A daemon without the timeline takes no snapshot, and sends no summary.
         let summary = codec.decode(&answer).unwrap_or_default();
@@ -402,7 +403,7 @@ impl History<'_> {
     }
 
     async fn ask<T: Payload>(&mut self, request: Typed<VersionRequest, T>) -> Result<T, CliError> {
-        let request = request.map(Request::Versions);
+        let request = request;
         self.following.ask_typed(WHAT, request).await
     }
 

@@ -1,6 +1,7 @@
 //! `apex import`: a session out of a file that `apex export` wrote.
 
-use apex_replica::protocol::v2::{Answer, ClientMessage};
+use apex_replica::protocol::Answer;
+use apex_replica::protocol::request::DaemonRequest;
 
 use crate::ask::{Asker, Context, Missing};
 use crate::error::CliError;
@@ -37,11 +38,7 @@ pub(super) async fn run(
     let label = arguments.name.clone();
     let mut asker = Asker::connect(context, Missing::Start).await?;
     let what = "the import request";
-    let import = |request| ClientMessage::SessionImport {
-        request,
-        path,
-        label,
-    };
+    let import = DaemonRequest::ImportSession(path, label);
     match asker.ask_for((what, IMPORT_SECONDS), import).await? {
         Answer::Lines(lines) => lines.iter().try_for_each(|line| output.line(line)),
         _ => Err(CliError::Unexpected(what)),

@@ -4,7 +4,7 @@
 use apex_replica::ids::AttachmentId;
 use apex_replica::model::entry::{AttachmentKind, MetaOp};
 use apex_replica::model::role::Role;
-use apex_replica::protocol::v2::{ClientMessage, Hello, ServerMessage, Takeover};
+use apex_replica::protocol::{ClientMessage, Hello, ServerMessage, Takeover};
 
 use crate::ask::{ANSWER_SECONDS, Asker, Context, Missing, within};
 use crate::error::CliError;
@@ -46,10 +46,7 @@ impl Joined {
     /// # Errors
     /// Why the daemon refused.
     pub async fn request(&mut self, what: &'static str, op: MetaOp) -> Result<(), CliError> {
-        self.asker
-            .order(what, |request| ClientMessage::MetaRequest { request, op })
-            .await
-            .map(drop)
+        self.asker.order(what, op).await.map(drop)
     }
 
     /// Returns the command's attachment.

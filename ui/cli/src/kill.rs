@@ -2,7 +2,7 @@
 
 use apex_client::client::spool::Orphan;
 use apex_client::keep::spool_dir;
-use apex_replica::protocol::v2::ClientMessage;
+use apex_replica::protocol::request::DaemonRequest;
 
 use crate::ask::{Asker, Context};
 use crate::daemon::start_for_terminals;
@@ -36,10 +36,7 @@ pub(super) async fn run(context: &Context, arguments: &Arguments) -> Result<(), 
         .map(|of| of.id)
         .next();
     asker
-        .order("the kill request", |request| ClientMessage::SessionDelete {
-            request,
-            label,
-        })
+        .order("the kill request", DaemonRequest::DeleteSession(label))
         .await?;
     // What screens typed into it last, and nobody has shown since, goes too.
     let spool = spool_dir(named.route.is_remote()).map_err(CliError::System)?;

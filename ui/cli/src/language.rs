@@ -11,7 +11,7 @@ use std::ffi::{OsStr, OsString};
 use std::path::Path;
 
 use apex_client::path::name_of;
-use apex_replica::protocol::v2::{ErrorCode, ErrorMessage, ToolOrder};
+use apex_replica::protocol::{ErrorCode, ErrorMessage, ToolOrder};
 use apex_replica::settings::language;
 use serde::{Deserialize, Serialize};
 

@@ -8,7 +8,7 @@ use std::io::{self, IsTerminal as _};
 
 use apex_client::path::path_of;
 use apex_client::tui::UiError;
-use apex_replica::protocol::v2::Takeover;
+use apex_replica::protocol::Takeover;
 use apex_replica::sam::address::user::is_address;
 
 use crate::ask::{Asker, Context, Missing};
@@ -44,7 +44,7 @@ pub(super) async fn run(
         let request = Request { places, ..request };
         return Box::pin(wait::run(context, request, is_inside, output)).await;
     }
-    let is_nested = takeover == Takeover::Transfer && is_inside;
+    let is_nested = takeover == Takeover::Transfer && is_inside && request.handover.is_none();
     if has_input {
         if !is_nested && !io::stdout().is_terminal() {
             return Err(CliError::Screen(UiError::NotATerminal));

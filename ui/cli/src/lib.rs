@@ -10,7 +10,7 @@ use apex_client::link::route::Route;
 use apex_client::link::start::Launch;
 use apex_client::link::{Link, LinkError};
 use apex_config::settings;
-use apex_replica::protocol::v2::Takeover;
+use apex_replica::protocol::Takeover;
 use apex_replica::timeouts::{self, Timeouts};
 use clap::{CommandFactory as _, FromArgMatches as _, Parser};
 
@@ -18,6 +18,7 @@ use crate::screen::FileOptions;
 use ask::{Context, Missing};
 use error::{CliError, EXIT_CODES};
 use output::{Output, complain, printable};
+use screen::Handover;
 
 #[cfg(test)]
 #[path = "../../client/src/link/scratch.rs"]
@@ -172,6 +173,9 @@ struct Arguments {
     /// Keeps the files out of the journal, exports and tools.
     #[arg(long, requires = "files", conflicts_with = "watch")]
     private: bool,
+    /// Continues the UI of an earlier release, which has written this file.
+    #[arg(long = "continue", value_name = "FILE", hide = true)]
+    handover: Option<PathBuf>,
     /// Files and directories to open.
     #[arg(value_name = "FILE[:ADDR]")]
     files: Vec<OsString>,
@@ -232,6 +236,11 @@ pub fn main() -> ExitCode {
         }
         Err(error) => error.exit(),
     };
+    let handover = arguments
+        .handover
+        .as_deref()
+        .map(Handover::take)
+        .transpose();
     let mut remote = None;
     let running = async {
         if let Some(destination) = arguments.ssh.clone() {
@@ -239,7 +248,13 @@ pub fn main() -> ExitCode {
             let starts_ui = matches!(arguments.command, None | Some(Command::Compare(_)));
             remote = Some(if starts_ui { found.for_ui() } else { found });
         }
-        run(arguments, remote.as_ref()).await
+        let handover = handover?;
+        let result = run(arguments, remote.as_ref(), handover.clone()).await;
+        // The terminal is still raw if the UI has failed to start.
+        if let Some(handover) = handover {
+            handover.restore_terminal();
+        }
+        result
     };
     let result = tokio::runtime::Builder::new_current_thread()
         .enable_all()
@@ -306,7 +321,11 @@ fn install_timeouts() -> Result<(), String> {
     factors.to_string_lossy().parse().map(Timeouts::install)
 }
 
-async fn run(arguments: Arguments, remote: Option<&Remote>) -> Result<(), CliError> {
+async fn run(
+    arguments: Arguments,
+    remote: Option<&Remote>,
+    handover: Option<Handover>,
+) -> Result<(), CliError> {
     install_timeouts().map_err(CliError::Usage)?;
     if arguments.command.is_some() && (arguments.watch || arguments.steal || arguments.wait) {
         return Err(CliError::Usage(
@@ -353,6 +372,7 @@ async fn run(arguments: Arguments, remote: Option<&Remote>) -> Result<(), CliErr
             is_read_only: arguments.read_only,
             name: arguments.name,
             vim_keys: arguments.keys.map(|keys| keys == settings::VIM_KEYS),
+            handover,
             ..screen::Request::new(Vec::new())
         };
         Box::pin(launch::run(&context, request, arguments.files, &mut output)).await?;
@@ -405,7 +425,7 @@ async fn context(arguments: &Arguments, remote: Option<&Remote>) -> Result<Conte
         Some(Command::Web(ref web)) if web.is_sessionless() => return Ok(context),
         Some(Command::Web(ref web)) if !web.is_start() => Missing::Fail,
         Some(Command::Ls(_) | Command::Status(_) | Command::Tool(_)) => Missing::Fail,
-        None if arguments.read_only => Missing::Fail,
+        None if arguments.read_only => Missing::Untouched,
         _ => Missing::Start,
     };
     if is_per_project {

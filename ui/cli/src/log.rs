@@ -4,7 +4,8 @@ use apex_client::link::LinkError;
 use apex_replica::bytes::Bytes;
 use apex_replica::ids::{Seq, Shard};
 use apex_replica::model::entry::{Entry, MetaOp, Op};
-use apex_replica::protocol::v2::{Answer, ClientMessage, Query};
+use apex_replica::protocol::request::Inspection;
+use apex_replica::protocol::{ClientMessage, Entries};
 use apex_replica::replica::client::{Client, ClientEvent};
 use apex_replica::stored::decode_entry;
 use serde::Serialize;
@@ -80,21 +81,12 @@ impl Printer<'_> {
     /// Prints what the daemon has from `next` on.
     async fn history(&mut self, asker: &mut Asker, context: &Context) -> Result<(), CliError> {
         loop {
-            let query = Query::Entries {
-                shard: self.shard,
-                from: self.next,
-            };
-            let answer = asker
-                .query(WHAT, Some(context.session_name()), query)
-                .await?;
-            let Answer::Entries {
+            let query = Inspection::entries(self.shard, self.next);
+            let Entries {
                 entries,
                 floor,
                 head,
-            } = answer
-            else {
-                return Err(CliError::Unexpected(WHAT));
-            };
+            } = asker.inspect(WHAT, context.session_name(), query).await?;
             if self.next < floor {
                 complain(&format!(
                     "apex: entries {} to {floor} are no longer available\n",

@@ -13,7 +13,7 @@ use std::time::Duration;
 use std::{env, ffi};
 
 use apex_client::link::login;
-use apex_replica::protocol::v2::extension::shell::Login;
+use apex_replica::protocol::shell::Login;
 use apex_replica::timeouts::Deadline;
 use apex_sys::process::Process;
 use rustix::process::{Pid, Signal, getppid, kill_process_group};

@@ -1,8 +1,8 @@
 //! Finds the buffer that a command-line argument names, through any path to its file.
 
-use apex_replica::protocol::v2::BufferInfo;
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::typed::Lines;
+use apex_replica::protocol::BufferInfo;
+use apex_replica::protocol::request::DaemonRequest;
+use apex_replica::protocol::typed::Lines;
 
 use crate::ask::{Asker, Context, find_buffer};
 use crate::error::CliError;
@@ -22,7 +22,7 @@ pub(super) async fn buffer(
     buffers.retain(|buffer| buffer.name.starts_with('/'));
     let mut names: Vec<String> = buffers.iter().map(|buffer| buffer.name.clone()).collect();
     names.push(context.absolute(wanted)?);
-    let answer = asker.ask_typed("the path lookup", Request::resolve_paths(names));
+    let answer = asker.ask_typed("the path lookup", DaemonRequest::resolve_paths(names));
     let Ok(Lines(mut paths)) = answer.await else {
         return Err(missing);
     };

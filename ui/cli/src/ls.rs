@@ -4,7 +4,7 @@ use std::fmt;
 
 use apex_replica::ids::SERVER;
 use apex_replica::model::registry::RegistryOp;
-use apex_replica::protocol::v2::{BufferInfo, SessionInfo};
+use apex_replica::protocol::{BufferInfo, SessionInfo};
 use serde::Serialize;
 
 use crate::ask::{Asker, Context, Missing};

@@ -16,7 +16,7 @@ mod tools;
 mod transport;
 mod versions;
 
-use apex_replica::protocol::v2::extension::agent::Root;
+use apex_replica::protocol::agent::Root;
 use rmcp::model::{
     CallToolRequestParams, CallToolResponse, CallToolResult, Implementation, ListToolsResult,
     PaginatedRequestParams, ServerCapabilities, ServerConfig, Tool,

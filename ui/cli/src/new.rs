@@ -1,6 +1,6 @@
 //! `apex new`: makes a session, which the daemon lays out, on the working directory.
 
-use apex_replica::protocol::v2::ClientMessage;
+use apex_replica::protocol::request::DaemonRequest;
 
 use crate::ask::{Asker, Context, Missing};
 use crate::error::CliError;
@@ -21,9 +21,10 @@ pub(super) async fn run(context: &Context, arguments: &Arguments) -> Result<(), 
     let mut asker = Asker::connect(context, Missing::Start).await?;
     let label = arguments.name.clone();
     asker
-        .order("the new session request", |request| {
-            ClientMessage::SessionNew { request, label }
-        })
+        .order(
+            "the new session request",
+            DaemonRequest::CreateSession(label),
+        )
         .await?;
     let context = Context {
         session: arguments.name.clone(),

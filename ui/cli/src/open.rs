@@ -76,7 +76,7 @@ pub(super) async fn show(
     if address.is_empty() || opened.reading != Reading::Done {
         following.propose(show("")).await?;
     }
-    following.read_to_end(opened, path).await?;
+    following.read_to_end(opened).await?;
     if address.is_empty() {
         return Ok(buffer);
     }

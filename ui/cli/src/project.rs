@@ -2,9 +2,8 @@
 
 use apex_client::link::LinkError;
 use apex_config::settings;
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::shell::ShellRequest;
-use apex_replica::protocol::v2::extension::typed::Lines;
+use apex_replica::protocol::request::DaemonRequest;
+use apex_replica::protocol::typed::Lines;
 
 use crate::ask::{Asker, Context, Missing};
 use crate::error::CliError;
@@ -28,7 +27,7 @@ pub(super) async fn select(
         connected => connected?,
     };
     let what = "the project lookup";
-    let request = ShellRequest::project(path).map(Request::Shell);
+    let request = DaemonRequest::find_project(path);
     let Lines(mut lines) = asker.ask_typed(what, request).await?;
     context.session = lines.pop().ok_or(CliError::Unexpected(what))?;
     context.first.replace(Some(asker));

@@ -5,18 +5,14 @@ use std::io::{self, Read, Write};
 use std::net::Shutdown;
 use std::os::unix::net::UnixStream;
 
-use apex_client::link::start::{Launch, connect_or_start};
-use apex_client::link::{LinkError, connect_bare, login, require_read_only};
-use apex_replica::ids::RequestId;
-use apex_replica::protocol::features::Features;
-use apex_replica::protocol::v2::extension::shell::ShellRequest;
-use apex_replica::protocol::v2::extension::{ClientFrame, Request};
-use apex_replica::protocol::wire::{PreambleReader, encode_client_frame};
-use apex_ui_model::handshake::Handshake;
+use apex_client::link::{connect_bare, login};
+use apex_replica::protocol::ClientMessage;
+use apex_replica::protocol::request::Request;
+use apex_replica::protocol::wire::{PreambleReader, encode_client};
 use rustix::fs::{Mode, RawMode};
 use rustix::process::umask;
 
-use crate::ask::Context;
+use crate::ask::{Asker, Context, Missing};
 use crate::error::CliError;
 use crate::login_shell;
 
@@ -67,39 +63,23 @@ pub(super) async fn run(context: &Context, arguments: &Arguments) -> Result<(), 
     if let Some(mask) = login.umask.and_then(|mask| u16::try_from(mask).ok()) {
         umask(Mode::from_raw_mode(RawMode::from(mask)));
     }
-    let stream = match connect_bare(&dir).await {
-        Err(LinkError::NoDaemon { .. }) if !arguments.no_start && !arguments.read_only => {
-            connect_or_start(&dir, Launch::of_process).await?;
-            connect_bare(&dir).await?
-        }
-        stream => stream?,
+    // This program adds a request of its own, so the daemon must speak its protocol.
+    let may_start = !arguments.no_start && !arguments.read_only;
+    let missing = if may_start {
+        Missing::Start
+    } else {
+        Missing::Untouched
     };
+    Asker::connect(context, missing).await?;
+    let stream = connect_bare(&dir).await?;
     let socket = stream.into_std().map_err(CliError::System)?;
     // Nothing else runs in this program.
     socket.set_nonblocking(false).map_err(CliError::System)?;
-    if !arguments.read_only {
-        let login = Request::Shell(ShellRequest::Login(login));
-        return join(&socket, &[], Some(login)).map_err(CliError::Output);
-    }
-    let (features, greeting) = read_greeting(&socket)?;
-    require_read_only(features)?;
-    let restriction = Request::Restrict(context.session_name());
-    join(&socket, &greeting, Some(restriction)).map_err(CliError::Output)
-}
-
-/// Reads until the daemon's features are known. Returns them, and the bytes that were read.
-fn read_greeting(mut from: impl Read) -> Result<(Features, Vec<u8>), LinkError> {
-    let (mut handshake, mut greeting) = (Handshake::default(), Vec::new());
-    let mut chunk = vec![0; READ_LEN];
-    loop {
-        let len = from.read(&mut chunk).map_err(LinkError::Io)?;
-        greeting.extend(&chunk[..len]);
-        match handshake.push(&chunk[..len])? {
-            Some(agreement) => return Ok((agreement.features, greeting)),
-            None if len == 0 => return Err(LinkError::Closed(None)),
-            None => {}
-        }
-    }
+    let first = match arguments.read_only {
+        true => Request::Restrict(context.session_name()),
+        false => Request::Login(login),
+    };
+    join(&socket, &[], Some(first)).map_err(CliError::Output)
 }
 
 /// Copies both ways until the daemon has no more to say, or the input has ended that nobody hears
@@ -133,8 +113,8 @@ fn pass_preamble(mut from: impl Read, mut to: impl Write, first: Request) -> io:
         match reader.push(&chunk[..len]).map_err(io::Error::other)? {
             // The daemon refuses noise, and says so.
             Some((preamble, noise, rest)) => {
-                let first = ClientFrame::Extension(RequestId::default(), first);
-                let parts = [noise, preamble.encode(), encode_client_frame(&first), rest];
+                let first = ClientMessage::tell(first);
+                let parts = [noise, preamble.encode(), encode_client(&first), rest];
                 return to.write_all(&parts.concat());
             }
             None if len > 0 => {}
@@ -159,35 +139,20 @@ fn pass(mut from: impl Read, mut to: impl Write) -> io::Result<()> {
 
 #[cfg(test)]
 mod tests {
-    use apex_replica::protocol::features::BUILD_SUFFIX;
-    use apex_replica::protocol::wire::{Preamble, encode_features};
+    use apex_replica::protocol::wire::Preamble;
 
     use super::*;
-
-    #[test]
-    fn only_a_daemon_that_announces_the_feature_gets_a_viewer() {
-        let accepts = |build: &str, features: Vec<u8>| {
-            let greeting = [Preamble::new(build).encode(), features].concat();
-            read_greeting(&greeting[..]).is_ok_and(|(it, _)| require_read_only(it).is_ok())
-        };
-        assert!(accepts(BUILD_SUFFIX, encode_features(Features::ALL)));
-        let older = encode_features(Features::SECOND_RELEASE);
-        assert!(!accepts(BUILD_SUFFIX, older));
-        assert!(!accepts(BUILD_SUFFIX, Vec::new()));
-        assert!(!accepts("apexd 0.1.0+ext", Vec::new()));
-        assert!(!accepts("apexd 0.1.0", Vec::new()));
-    }
 
     #[test]
     fn no_frame_of_the_client_precedes_the_first_request() {
         let passed = |input: &[u8]| {
             let mut output = Vec::new();
-            let result = pass_preamble(input, &mut output, Request::Unknown);
+            let result = pass_preamble(input, &mut output, Request::Share);
             (result.is_ok(), output)
         };
         let preamble = Preamble::new("test").encode();
-        let first = ClientFrame::Extension(RequestId::default(), Request::Unknown);
-        let expected = [&preamble[..], &encode_client_frame(&first), b"rest"].concat();
+        let first = ClientMessage::tell(Request::Share);
+        let expected = [&preamble[..], &encode_client(&first), b"rest"].concat();
         assert_eq!(passed(&[&preamble[..], b"rest"].concat()), (true, expected));
         let late = [&vec![b'x'; 2 * READ_LEN][..], &preamble].concat();
         for input in [&late[..], &preamble[..10]] {

@@ -1,10 +1,10 @@
 //! `apex put`: writes a buffer to its file, as the command Put does.
 
 use apex_replica::model::proposal::Refusal;
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::exec::{Mode, Packet, Submission};
-use apex_replica::protocol::v2::wording::advice;
-use apex_replica::protocol::v2::{BufferInfo, ErrorCode};
+use apex_replica::protocol::exec::{Mode, Packet, Submission};
+use apex_replica::protocol::request::CommandRequest;
+use apex_replica::protocol::wording::advice;
+use apex_replica::protocol::{BufferInfo, ErrorCode};
 use apex_replica::replica::windows;
 
 use crate::ask::{Asker, Context, Missing};
@@ -40,7 +40,7 @@ pub(super) async fn run(context: &Context, arguments: &Arguments) -> Result<(), 
 }
 
 async fn put(following: &mut Following, info: &BufferInfo) -> Result<(), CliError> {
-    let written = following.put(info.id, info.version, &info.name).await;
+    let written = following.put(info.id, info.version).await;
     let is_open = following.node().state().buffer(info.id).is_some();
     match following.file_error() {
         // The daemon's advice is for a user of the editor.
@@ -64,7 +64,7 @@ async fn force_put(following: &mut Following, info: &BufferInfo) -> Result<(), C
         return Err(Refusal::Refused(message).into());
     };
 
-    let request = Request::run_command(Submission {
+    let request = CommandRequest::run(Submission {
         window,
         text: "Put!".into(),
         mode: Mode::Execute,

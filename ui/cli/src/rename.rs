@@ -1,6 +1,6 @@
 //! `apex rename`: gives a session another name.
 
-use apex_replica::protocol::v2::ClientMessage;
+use apex_replica::protocol::request::DaemonRequest;
 
 use crate::ask::{Asker, Context, Missing};
 use crate::error::CliError;
@@ -27,13 +27,10 @@ pub(super) async fn run(context: &Context, arguments: &Arguments) -> Result<(), 
     asker.check_session(&named).await?;
     let (label, new_label) = (named.session, arguments.new.clone());
     asker
-        .order("the rename request", |request| {
-            ClientMessage::SessionRename {
-                request,
-                label,
-                new_label,
-            }
-        })
+        .order(
+            "the rename request",
+            DaemonRequest::RenameSession(label, new_label),
+        )
         .await
         .map(drop)
 }

@@ -1,5 +1,7 @@
 //! `apex` without a command: a session in the terminal.
 
+mod handover;
+
 use std::io::{self, IsTerminal};
 use std::path::Path;
 
@@ -7,20 +9,23 @@ use apex_client::client::spool::{Orphan, SpoolFile};
 use apex_client::client::{self, Start};
 use apex_client::config;
 use apex_client::keep::spool_dir;
+use apex_client::link::LinkError;
 use apex_client::link::connection::Connection;
 use apex_client::link::route::Route;
-use apex_client::link::{LinkError, require_read_only};
 use apex_client::path::name_of;
 use apex_client::tui::{self, UiError};
 use apex_replica::ids::SessionId;
 use apex_replica::model::entry::AttachmentKind;
-use apex_replica::protocol::v2::{Answer, ErrorCode, Hello, Query, SessionName, Takeover};
+use apex_replica::protocol::request::Inspection;
+use apex_replica::protocol::{ErrorCode, Hello, SessionName, Takeover};
 use apex_sys::process::{self, Process};
 use apex_sys::project;
 use apex_ui_model::input::Input;
+use apex_ui_model::shutdown::Sequel;
 use apex_ui_model::spool::Recording;
 use apex_ui_model::{FileArgument, Opening};
 
+pub(super) use self::handover::Handover;
 use crate::ask::{Asker, Context, Missing};
 use crate::error::CliError;
 use crate::output::Output;
@@ -56,6 +61,8 @@ pub(super) struct Request {
     pub(super) name: Option<String>,
     /// Whether the UI has vim keys, if the user chose that for it.
     pub(super) vim_keys: Option<bool>,
+    /// What an earlier release has passed on, if this UI continues one.
+    pub(super) handover: Option<Handover>,
 }
 
 impl Request {
@@ -71,13 +78,14 @@ impl Request {
             is_read_only: false,
             name: None,
             vim_keys: None,
+            handover: None,
         }
     }
 
     /// A viewer has nothing to see in a daemon that it starts.
     const fn missing(&self) -> Missing {
         if self.is_read_only {
-            Missing::Fail
+            Missing::Untouched
         } else {
             Missing::Start
         }
@@ -108,6 +116,10 @@ pub(super) async fn run(
         ..Request::new(Vec::new())
     };
     let directory = context.directory.clone();
+    if request.handover.is_some() {
+        // Like a switch, it shows the session as it is.
+        (context.directory, request.has_input) = ("/".into(), true);
+    }
     while let Some(next) = attach(&context, request, output).await? {
         let mut asker = Asker::connect(&context, Missing::Start).await?;
         let exists = asker.sessions().await?.iter().any(|it| it.label == next);
@@ -139,6 +151,7 @@ async fn attach(
     request: Request,
     output: &mut Output,
 ) -> Result<Option<String>, CliError> {
+    let original = request.clone();
     let (takeover, options, missing) = (request.takeover, request.options, request.missing());
     let to_file = |Place { path, address }| FileArgument { path, address };
     let files = request.places.into_iter().map(to_file).collect();
@@ -147,9 +160,6 @@ async fn attach(
         return Err(CliError::Screen(UiError::NotATerminal));
     }
     let mut asker = Asker::connect(context, missing).await?;
-    if options.is_private {
-        asker.require_private_support()?;
-    }
     let is_remote = context.route.is_remote();
     let dir = spool_dir(is_remote).map_err(CliError::System)?;
     let (mut left, mut words) = Orphan::find(&dir);
@@ -194,6 +204,9 @@ async fn attach(
     (opening.inputs, opening.name) = (request.inputs, request.name.or_else(user_name));
     opening.comparison = request.comparison;
     opening.vim_keys = request.vim_keys;
+    if let Some(handover) = &request.handover {
+        opening.unsent_keys.clone_from(&handover.unsent_keys);
+    }
     opening.keys_path = client::keys::path().map(|path| name_of(&path));
     let hello = Hello {
         session,
@@ -204,7 +217,6 @@ async fn attach(
     };
     let mut connection = Connection::new(asker.into_link(), context.route.clone().behind_screen());
     if request.is_read_only {
-        require_read_only(connection.features())?;
         connection.restrict(context.session_name());
     } else if request.shares_environment {
         connection.share_environment(directory);
@@ -216,7 +228,16 @@ async fn attach(
         spool: SpoolFile::new(dir),
         orphans: left,
     };
-    let (farewell, next) = tui::run(start).await.map_err(CliError::Screen)?;
+    if let Some(handover) = &request.handover {
+        // The UI saves these modes for its exit, and at once makes the terminal raw again.
+        handover.restore_terminal();
+    }
+    let (farewell, sequel) = tui::run(start).await.map_err(CliError::Screen)?;
+    let next = match sequel {
+        Some(Sequel::Restart(keys)) => return Err(handover::restart(context, &original, keys)),
+        Some(Sequel::Session(label)) => Some(label),
+        None => None,
+    };
     if !farewell.is_empty() {
         output.line(context.route.advise(&farewell))?;
     }
@@ -262,11 +283,9 @@ async fn forget_arrived(
 ) -> Result<(), CliError> {
     let what = "the log request";
     while let Some((shard, from)) = recording.next_unchecked() {
-        let query = Query::Entries { shard, from };
-        let session = Some(SessionName::Id(session));
-        let entries = match asker.query(what, session, query).await {
-            Ok(Answer::Entries { entries, .. }) => entries,
-            Ok(_) => return Err(CliError::Unexpected(what)),
+        let (session, query) = (SessionName::Id(session), Inspection::entries(shard, from));
+        let entries = match asker.inspect(what, session, query).await {
+            Ok(found) => found.entries,
             // The buffer was closed, or never reached the daemon.
             Err(CliError::Answer(error)) if error.code == ErrorCode::NotFound => Vec::new(),
             Err(error) => return Err(error),

@@ -1,9 +1,8 @@
 //! `apex status`: how the daemon, its sessions and its tools do.
 
 use apex_replica::model::entry::AttachmentKind;
-use apex_replica::protocol::v2::{
-    Answer, AttachmentFigures, Figures, Latencies, Query, SessionFigures, ToolInfo, wording,
-};
+use apex_replica::protocol::request::DaemonRequest;
+use apex_replica::protocol::{AttachmentFigures, Figures, Latencies, SessionFigures, ToolInfo};
 use serde::Serialize;
 
 use crate::ask::{Asker, Context, Missing};
@@ -44,28 +43,15 @@ pub(super) async fn run(
 /// Returns the daemon's statistics.
 pub(super) async fn figures(asker: &mut Asker) -> Result<Figures, CliError> {
     let what = "the statistics request";
-    match asker.query(what, None, Query::Figures).await? {
-        Answer::Figures(figures) => Ok(figures),
-        _ => Err(CliError::Unexpected(what)),
-    }
+    asker.ask_typed(what, DaemonRequest::statistics()).await
 }
 
 /// Prints the daemon's warnings about damaged state to standard error.
 pub(super) async fn warn_of_damage(asker: &mut Asker) -> Result<(), CliError> {
-    for warning in damage_warnings(asker).await? {
+    for warning in asker.status().await?.warnings {
         complain(&format!("apex: warning: {warning}\n"));
     }
     Ok(())
-}
-
-/// Returns the daemon's warnings about damaged journals and recovery files.
-pub(super) async fn damage_warnings(asker: &mut Asker) -> Result<Vec<String>, CliError> {
-    let what = "the status request";
-    let Answer::Lines(lines) = asker.query(what, None, Query::Status).await? else {
-        return Err(CliError::Unexpected(what));
-    };
-    let warnings = lines.iter().filter_map(|line| wording::warning_in(line));
-    Ok(warnings.map(String::from).collect())
 }
 
 #[derive(Serialize)]
@@ -201,7 +187,7 @@ fn tools_text(tools: &[ToolInfo]) -> String {
     rows.extend(
         tools
             .iter()
-            .map(|tool| [tool.name.clone(), tool.state.clone()]),
+            .map(|tool| [tool.name.clone(), tool.state.name().into()]),
     );
     table(&rows)
 }
@@ -217,7 +203,7 @@ pub(super) const fn kind_name(kind: AttachmentKind) -> &'static str {
 mod tests {
     use super::*;
     use apex_replica::ids::{AttachmentId, SessionId};
-    use apex_replica::protocol::v2::QueueFigures;
+    use apex_replica::protocol::QueueFigures;
 
     fn figures() -> Figures {
         let attachment = |id, kind, name: &str, queue| AttachmentFigures {

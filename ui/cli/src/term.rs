@@ -11,9 +11,9 @@ use apex_replica::ids::{SERVER, Shard, TermId, ViewId, WindowId};
 use apex_replica::limits;
 use apex_replica::model::proposal::Change;
 use apex_replica::model::term::{SIZE_MAX, Term, mode};
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::terminal::Input;
-use apex_replica::protocol::v2::{Answer, ClientMessage, ErrorCode, ErrorMessage, Run};
+use apex_replica::protocol::request::{Request, TerminalRequest};
+use apex_replica::protocol::terminal::Input;
+use apex_replica::protocol::{Answer, ErrorCode, ErrorMessage, Run};
 use apex_replica::replica::windows;
 use apex_replica::text::Span;
 use apex_replica::text::name::quote;
@@ -237,12 +237,7 @@ async fn start(
         environment: Vec::new(),
     };
     let (what, columns, rows) = ("the request for a terminal", new.columns, new.rows);
-    let message = |request| ClientMessage::TermNew {
-        request,
-        run,
-        columns,
-        rows,
-    };
+    let message = TerminalRequest::Open(run, (columns, rows));
     let Answer::Opened { buffer, .. } = following.ask(what, message).await? else {
         return Err(CliError::Unexpected(what));
     };
@@ -290,7 +285,10 @@ async fn send(following: &mut Following, input: &SendArguments) -> Result<usize,
             wants_reply: true,
         };
         following
-            .ask_extension("the input", Request::TerminalInput(input))
+            .ask(
+                "the input",
+                Request::Terminal(TerminalRequest::Input(input)),
+            )
             .await?;
     }
     Ok(bytes.len())

@@ -15,7 +15,8 @@ use std::ffi::{OsStr, OsString};
 
 use std::path::{Path, PathBuf};
 
-use apex_replica::protocol::v2::{Answer, ClientMessage, Query, ToolOrder};
+use apex_replica::protocol::request::DaemonRequest;
+use apex_replica::protocol::{Answer, ToolOrder};
 
 use crate::ask::{Asker, Context, Missing};
 use crate::error::CliError;
@@ -247,7 +248,7 @@ async fn send(context: &Context, order: ToolOrder, output: &mut Output) -> Resul
 /// Has the daemon carry out a command, and returns its report.
 pub(super) async fn request(context: &Context, order: ToolOrder) -> Result<Vec<String>, CliError> {
     let mut asker = Asker::connect(context, Missing::Start).await?;
-    let message = |request| ClientMessage::Tool { request, order };
+    let message = DaemonRequest::ManageTool(order);
     asker.order("the tool command", message).await
 }
 
@@ -262,7 +263,7 @@ pub(super) fn place(context: &Context, path: &OsStr) -> Result<String, CliError>
 async fn log(context: &Context, name: String, output: &mut Output) -> Result<(), CliError> {
     let what = "the request for a tool's log";
     let mut asker = Asker::connect(context, Missing::Fail).await?;
-    match asker.query(what, None, Query::ToolLog(name)).await? {
+    match asker.ask(what, DaemonRequest::ToolLog(name)).await? {
         Answer::Lines(lines) => lines.iter().try_for_each(|line| output.line(line)),
         _ => Err(CliError::Unexpected(what)),
     }

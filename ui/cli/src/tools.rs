@@ -1,6 +1,7 @@
 //! `apex tools`: the tools, what happened to each, and what will happen next.
 
-use apex_replica::protocol::v2::{Answer, Query, ToolInfo};
+use apex_replica::protocol::request::DaemonRequest;
+use apex_replica::protocol::{RunState, ToolInfo};
 use serde::Serialize;
 
 use crate::ask::{Asker, Context, Missing};
@@ -26,9 +27,7 @@ pub(super) async fn run(
 ) -> Result<(), CliError> {
     let what = "the tool list request";
     let mut asker = Asker::connect(context, Missing::Start).await?;
-    let Answer::Tools(tools) = asker.query(what, None, Query::Tools).await? else {
-        return Err(CliError::Unexpected(what));
-    };
+    let tools = asker.ask_typed(what, DaemonRequest::list_tools()).await?;
     if arguments.json {
         return output.json(&tools.iter().map(ToolJson::new).collect::<Vec<_>>());
     }
@@ -70,16 +69,15 @@ impl<'a> ToolJson<'a> {
                 attachment: attachment.raw(),
                 cursor: *cursor,
             });
-        let (note, roles) = info.split_note();
         Self {
             name: &info.name,
             id: &info.id,
             path: &info.path,
             sha256: &info.sha256,
-            state: &info.state,
-            asleep: info.is_asleep(),
-            note,
-            roles: roles.collect(),
+            state: info.state.name(),
+            asleep: info.state == RunState::Asleep,
+            note: &info.note,
+            roles: info.roles.iter().map(String::as_str).collect(),
             restarts: info.restarts,
             calls: info.calls,
             entries: info.entries,
@@ -90,8 +88,8 @@ impl<'a> ToolJson<'a> {
 }
 
 fn note(tool: &ToolInfo) -> String {
-    let (note, roles) = tool.split_note();
-    match Vec::from_iter(roles).join(", ") {
+    let note = &tool.note;
+    match tool.roles.join(", ") {
         roles if roles.is_empty() => note.into(),
         roles => format!("[{roles}] {note}"),
     }
@@ -107,7 +105,7 @@ fn text(tools: &[ToolInfo]) -> String {
     rows.extend(tools.iter().map(|tool| {
         [
             tool.name.clone(),
-            tool.state.clone(),
+            tool.state.name().into(),
             tool.restarts.to_string(),
             tool.calls.to_string(),
             tool.entries.to_string(),
@@ -131,7 +129,8 @@ mod tests {
             id: "test:trap".into(),
             path: "/p/trap.wasm".into(),
             sha256: "ab".into(),
-            state: "restarting".into(),
+            state: RunState::Restarting,
+            roles: Vec::new(),
             note: "trapped: unreachable\n  at run; starts again in 2 s".into(),
             restarts: 1,
             calls: 4,

@@ -1,9 +1,9 @@
 //! `apex trust`: decides which projects' code tools may run, and whose files a tool may change.
 
 use apex_replica::model::access::{Access, AccessKind};
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::trust::Action;
-use apex_replica::protocol::v2::extension::typed::Lines;
+use apex_replica::protocol::request::DaemonRequest;
+use apex_replica::protocol::trust::Action;
+use apex_replica::protocol::typed::Lines;
 
 use crate::ask::{Asker, Context, Missing};
 use crate::error::CliError;
@@ -77,16 +77,16 @@ pub(super) async fn run(
         .as_deref()
         .filter(|name| !name.is_empty());
     let request = if arguments.list {
-        Request::list_trust()
+        DaemonRequest::list_trust()
     } else if let Some((tool, kind)) = arguments.requester() {
         let target = match (kind, named) {
             (AccessKind::Connect, _) | (_, None) => named.unwrap_or_default().into(),
             (_, Some(path)) => context.absolute(path)?,
         };
-        Request::set_access(tool, Access { kind, target }, action)
+        DaemonRequest::set_access(tool, Access { kind, target }, action)
     } else {
         let directory = context.absolute(named.unwrap_or("."))?;
-        Request::set_trust(arguments.files.clone(), action, directory, named.is_some())
+        DaemonRequest::set_trust(arguments.files.clone(), action, directory, named.is_some())
     };
     let what = "the trust request";
     let mut asker = Asker::connect(context, Missing::Start).await?;

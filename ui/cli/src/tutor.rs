@@ -5,7 +5,7 @@ use std::path::Path;
 
 use apex_client::keep::state_dir;
 use apex_replica::model::records::Setting;
-use apex_replica::protocol::v2::ClientMessage;
+use apex_replica::protocol::request::DaemonRequest;
 use apex_ui_model::input::Input;
 
 use crate::ask::{Asker, Context, Missing};
@@ -59,11 +59,11 @@ async fn create_session(context: &Context) -> Result<(), CliError> {
     let sessions = asker.sessions().await?;
     if sessions.iter().any(|info| info.label == SESSION) {
         let label = SESSION.into();
-        let delete = |request| ClientMessage::SessionDelete { request, label };
+        let delete = DaemonRequest::DeleteSession(label);
         asker.order("deleting the old session", delete).await?;
     }
     let label = SESSION.into();
-    let create = |request| ClientMessage::SessionNew { request, label };
+    let create = DaemonRequest::CreateSession(label);
     asker.order("creating the session", create).await?;
     let mut joined = Joined::join(context, "tutor").await?;
     for (key, value) in SETTINGS {

@@ -9,7 +9,7 @@ use apex_replica::ids::{BufferId, SERVER};
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::{AttachmentKind, SaveCause};
 use apex_replica::model::records::AWAITED;
-use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_replica::protocol::{ErrorCode, ErrorMessage};
 use apex_replica::replica::node::Node;
 use apex_replica::replica::windows;
 use apex_replica::text::name::list;

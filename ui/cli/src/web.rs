@@ -3,6 +3,7 @@
 mod control;
 mod describe;
 mod recording;
+mod renew;
 mod start;
 mod transfer;
 mod upload;
@@ -13,8 +14,9 @@ use apex_client::client::keys;
 use apex_client::config;
 use apex_client::path::name_of;
 use apex_gateway_control::{Answer, Directory, Request};
-use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_replica::protocol::{ErrorCode, ErrorMessage};
 
+pub(super) use self::renew::renew_gateways;
 use crate::ask::Context;
 use crate::error::CliError;
 use crate::output::Output;
@@ -64,20 +66,26 @@ enum Action {
     /// Prints the configuration files that a page needs. The gateway runs it for each page.
     #[command(hide = true)]
     Preferences,
+    /// Restarts the gateways of an earlier installation.
+    #[command(hide = true)]
+    Renew,
     /// Uploads and downloads files for a page. The gateway runs it on the daemon's machine.
     #[command(hide = true)]
     Transfer,
 }
 
 impl Arguments {
-    /// Returns whether this is `start`, the only command that needs the daemon.
+    /// Returns whether the command needs the daemon.
     pub(super) const fn is_start(&self) -> bool {
-        matches!(self.action, Action::Start(_))
+        matches!(self.action, Action::Start(_) | Action::Renew)
     }
 
     /// Returns whether the command leaves the choice of a session as it is.
     pub(super) const fn is_sessionless(&self) -> bool {
-        matches!(self.action, Action::Preferences | Action::Transfer)
+        matches!(
+            self.action,
+            Action::Preferences | Action::Renew | Action::Transfer
+        )
     }
 }
 
@@ -95,6 +103,7 @@ pub(super) async fn run(
     };
     match arguments.action {
         Action::Start(arguments) => start::run(context, &arguments, output).await,
+        Action::Renew => Box::pin(renew::run(context)).await,
         Action::Preferences => preferences(output),
         Action::Transfer => Box::pin(transfer::serve(context, io::stdin().lock(), io::stdout()))
             .await

@@ -23,9 +23,10 @@ use apex_replica::model::plumb::DECLINED_MS;
 use apex_replica::model::proposal::{Change, Refusal};
 use apex_replica::model::records::{self, WinInput};
 use apex_replica::model::state::State;
-use apex_replica::protocol::v2::ErrorCode;
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::exec::{Mode as CommandMode, Submission};
+use apex_replica::protocol::ErrorCode;
+use apex_replica::protocol::event::Topic;
+use apex_replica::protocol::exec::{Mode as CommandMode, Submission};
+use apex_replica::protocol::request::CommandRequest;
 use apex_replica::replica::private::{COMMAND_PLACEHOLDER, is_confidential_winid};
 use apex_replica::text::edit::{self, Bias, Splice};
 use apex_replica::text::{Decoder, Span};
@@ -161,8 +162,8 @@ async fn make_window(
             .await?;
         let made = landed.first().and_then(|l| Some((l.buffer?, l.window?)));
         let (buffer, window) = made.ok_or(CliError::Unexpected("the request for a window"))?;
-        let listen = Request::ListenToWindow(window);
-        match following.ask_extension("the input request", listen).await {
+        let listen = Topic::WindowInput(window);
+        match following.ask("the input request", listen).await {
             Ok(_) => {}
             Err(CliError::Answer(error)) if error.code == ErrorCode::Denied => continue,
             Err(error) => {
@@ -242,7 +243,7 @@ impl Win {
             return Ok(());
         }
 
-        let request = Request::run_command(Submission {
+        let request = CommandRequest::run(Submission {
             window: self.window,
             text: "Private".into(),
             mode: CommandMode::Execute,

@@ -12,8 +12,9 @@ use apex_replica::model::buffer::{Buffer, View};
 use apex_replica::model::entry::{BufferKind, BufferOp, MetaOp, Op, SaveCause};
 use apex_replica::model::preset;
 use apex_replica::model::proposal::{Change, Refusal};
-use apex_replica::protocol::v2::extension::exec::{Mode, Submission};
-use apex_replica::protocol::v2::{Answer, ClientMessage, ErrorCode, Query};
+use apex_replica::protocol::exec::{Mode, Submission};
+use apex_replica::protocol::request::DaemonRequest;
+use apex_replica::protocol::{Answer, ErrorCode};
 use apex_replica::replica::node::Node;
 use apex_replica::replica::tag_text::split_tag;
 use apex_replica::replica::windows::{self, tags};
@@ -191,12 +192,8 @@ async fn act(
 /// see the disk.
 async fn close(following: &mut Following, window: WindowId) -> Result<(), CliError> {
     if let Some(path) = file_behind_last_window(following.node(), window) {
-        let query = Query::Files(vec![path.clone()]);
-        let message = |request| ClientMessage::Query {
-            request,
-            session: None,
-            query,
-        };
+        let query = DaemonRequest::ExistingFiles(vec![path.clone()]);
+        let message = query;
         let found = following.ask("the path lookup", message).await?;
         if matches!(found, Answer::Lines(paths) if paths.is_empty()) {
             let message = format!(

@@ -14,11 +14,11 @@ use std::io;
 use std::time::Duration;
 
 use apex_replica::ids::Millis;
-use apex_replica::protocol::v2::Hello;
-use apex_replica::protocol::v2::wording::programs::{NO_DAEMON, is_no_daemon};
+use apex_replica::protocol::Hello;
+use apex_replica::protocol::wording::programs::{NO_DAEMON, is_no_daemon};
 use apex_ui_model::layout::Size;
 use apex_ui_model::progress::Progress;
-use apex_ui_model::shutdown::{Cleanup, Shutdown};
+use apex_ui_model::shutdown::{Cleanup, Sequel, Shutdown};
 use apex_ui_model::{Effect, Event, Model, Opening};
 use rustix::time::{ClockId, clock_gettime};
 
@@ -31,6 +31,7 @@ use crate::keep::keep;
 use crate::link::LinkError;
 use crate::link::connection::{Aside, Connection, Heard};
 use crate::link::remote::RemoteError;
+use crate::link::start::installed_successor;
 use crate::path::path_of;
 
 /// The most messages that are handled before the next frame.
@@ -68,8 +69,7 @@ pub struct Start {
 pub struct Ending {
     /// The final message. It is an error if the UI failed or work is not in the session.
     pub message: Result<String, String>,
-    /// The session that the user switched to.
-    pub(crate) next_session: Option<String>,
+    pub(crate) sequel: Option<Sequel>,
 }
 
 /// The model, and everything but the front end that it acts on.
@@ -215,7 +215,7 @@ impl Driver {
         }
         self.handle(match heard {
             Heard::Message(message) => Event::Message(message),
-            Heard::Connected => Event::Connected(self.connection.features()),
+            Heard::Connected => Event::Connected,
             Heard::Lost(error) => lost(&error),
         })
     }
@@ -223,7 +223,6 @@ impl Driver {
     fn apply(&mut self, frontend: &mut impl Frontend, effect: Effect) {
         match effect {
             Effect::Send(message) => self.connection.send(&message),
-            Effect::Request(id, request) => self.connection.send_extension(id, request),
             Effect::HangUp(error) => self.connection.hang_up(error),
             Effect::Reconnect(retry) => self.connection.reconnect(retry),
             Effect::Login(effect) => self.connection.log_in(effect),
@@ -301,7 +300,7 @@ impl Driver {
         self.connection.close_ports().await;
         Ending {
             message: shutdown.message(cleanup),
-            next_session: shutdown.next_session,
+            sequel: shutdown.sequel,
         }
     }
 }
@@ -347,6 +346,9 @@ fn lost(error: &LinkError) -> Event {
         LinkError::Io(cause) if cause.kind() == io::ErrorKind::TimedOut => cause.to_string(),
         error => error.to_string(),
     };
+    if error.is_daemon_newer() && installed_successor().is_some() {
+        return Event::Superseded;
+    }
     if !error.is_final() {
         return Event::Lost(why);
     }

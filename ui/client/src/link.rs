@@ -14,11 +14,8 @@ use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
-use apex_replica::ids::RequestId;
-use apex_replica::protocol::features::{Feature, Features, HEARTBEAT};
-use apex_replica::protocol::v2::extension::{self, ClientFrame, Request};
-use apex_replica::protocol::v2::{ClientMessage, ErrorCode, ErrorMessage, ServerMessage};
 use apex_replica::protocol::wire::{self, Frames, Preamble, WireError};
+use apex_replica::protocol::{ClientMessage, HEARTBEAT, ServerMessage};
 use apex_replica::timeouts::Deadline;
 use apex_ui_model::handshake::Handshake;
 use tokio::io::Interest;
@@ -76,15 +73,12 @@ const BACKLOG_POLL_MS: u64 = 10;
 pub struct Link {
     stream: UnixStream,
     peer: Preamble,
-    features: Features,
     frames: Frames,
     chunk: Box<[u8]>,
     /// Empty only if nothing waits at all.
     out: VecDeque<u8>,
     /// What comes behind that.
-    waiting: VecDeque<ClientFrame>,
-    /// Extension requests that the daemon lacks the feature for, which are refused here.
-    unsupported: VecDeque<RequestId>,
+    waiting: VecDeque<ClientMessage>,
     write_error: Option<io::Error>,
     heartbeat: Option<Heartbeat>,
     is_compressed: bool,
@@ -137,12 +131,10 @@ impl Link {
         let mut link = Self {
             stream,
             peer: Preamble::new(""),
-            features: Features::NONE,
             frames: Frames::default(),
             chunk: vec![0; READ_LEN].into_boxed_slice(),
             out: VecDeque::new(),
             waiting: VecDeque::new(),
-            unsupported: VecDeque::new(),
             write_error: None,
             heartbeat: None,
             is_compressed: false,
@@ -160,35 +152,33 @@ impl Link {
                 }
                 Err(error) => return Err(error.into()),
             }
-            pushed = match (link.try_read()?, handshake.noise()) {
-                (Some(0), Some(noise)) => return Err(WireError::Magic(noise.to_vec()).into()),
-                (Some(0), None) => return Err(LinkError::Closed(None)),
-                (Some(len), _) => handshake.push(&link.chunk[..len]),
-                (None, _) => {
+            pushed = match link.try_read()? {
+                Some(0) => return Err(WireError::Magic(handshake.noise().to_vec()).into()),
+                Some(len) => handshake.push(&link.chunk[..len]),
+                None => {
                     link.wait().await?;
                     Ok(None)
                 }
             };
         };
-        (link.peer, link.features, link.frames) = (agreed.peer, agreed.features, agreed.frames);
+        (link.peer, link.frames) = (agreed.peer, agreed.frames);
         link.out.extend(agreed.answer);
         link.flush().await?;
         Ok(link)
     }
 
-    /// Makes [`Self::receive`] fail once the daemon stops answering. An older daemon is not
-    /// watched, because it is silent during a long upload.
+    /// Makes [`Self::receive`] fail once the daemon stops answering.
     fn start_heartbeat(&mut self) -> Result<(), LinkError> {
-        if self.heartbeat.is_some() || !self.features.has(Feature::Heartbeat) {
+        if self.heartbeat.is_some() {
             return Ok(());
         }
         self.heartbeat = Some(Heartbeat::start());
         self.send(&ClientMessage::Ping(HEARTBEAT))
     }
 
-    /// Compresses long frames in both directions from now on, if the daemon can.
+    /// Compresses long frames in both directions from now on.
     fn start_compressing(&mut self) {
-        if !self.is_compressed && self.features.has(Feature::Compression) {
+        if !self.is_compressed {
             self.is_compressed = true;
             self.out.extend(wire::request_compression());
             self.write_queued();
@@ -235,10 +225,6 @@ impl Link {
     /// # Errors
     /// As [`Self::receive`].
     pub(crate) fn try_receive(&mut self) -> Result<Option<ServerMessage>, LinkError> {
-        if let Some(request) = self.unsupported.pop_front() {
-            let answer = Err(extension::unsupported());
-            return Ok(Some(ServerMessage::Reply { request, answer }));
-        }
         loop {
             match self.frames.next_server()? {
                 Some(ServerMessage::Pong(HEARTBEAT)) => continue,
@@ -266,7 +252,7 @@ impl Link {
             return Ok(());
         }
         if !self.waiting.is_empty() || self.out.len() > OUT_LEN_MAX {
-            return self.enqueue(ClientFrame::Message(message.clone()));
+            return self.enqueue(message.clone());
         }
         let bytes = self.pack(wire::encode_client(message));
         let mut rest = bytes.as_slice();
@@ -285,31 +271,15 @@ impl Link {
         Ok(())
     }
 
-    /// Returns the daemon's features.
-    pub const fn features(&self) -> Features {
-        self.features
-    }
-
-    /// Sends an extension request. It gets a reply even if the daemon is too old to know
-    /// it.
-    pub fn send_extension(&mut self, id: RequestId, request: Request) -> Result<(), LinkError> {
-        if !self.features.has(request.feature()) {
-            self.unsupported.push_back(id);
-            return Ok(());
-        }
-        self.enqueue(ClientFrame::Extension(id, request))
-    }
-
-    fn enqueue(&mut self, frame: ClientFrame) -> Result<(), LinkError> {
+    fn enqueue(&mut self, message: ClientMessage) -> Result<(), LinkError> {
         let count = self.waiting.len();
         if count >= OUT_COUNT_MAX {
             return Err(LinkError::Stalled { count });
         }
         if self.out.is_empty() {
-            self.out
-                .extend(self.pack(wire::encode_client_frame(&frame)));
+            self.out.extend(self.pack(wire::encode_client(&message)));
         } else {
-            self.waiting.push_back(frame);
+            self.waiting.push_back(message);
         }
         self.write_queued();
         Ok(())
@@ -362,8 +332,7 @@ impl Link {
             if self.out.is_empty()
                 && let Some(message) = self.waiting.pop_front()
             {
-                self.out
-                    .extend(self.pack(wire::encode_client_frame(&message)));
+                self.out.extend(self.pack(wire::encode_client(&message)));
             }
         }
     }
@@ -387,18 +356,6 @@ impl fmt::Debug for Link {
             .field("out_len", &self.out.len())
             .finish_non_exhaustive()
     }
-}
-
-/// Fails for a daemon that would ignore [`Request::Restrict`], and give a viewer every
-/// right.
-pub fn require_read_only(daemon: Features) -> Result<(), LinkError> {
-    if daemon.has(Feature::ReadOnly) {
-        return Ok(());
-    }
-    let upgrade = extension::UPGRADE_COMMAND;
-    let message = format!("apexd is too old to enforce read-only access; run `{upgrade}`");
-    let error = ErrorMessage::new(ErrorCode::Protocol, message);
-    Err(LinkError::Refused(error))
 }
 
 /// Connects to whatever listens in a runtime directory, without a word.
@@ -432,10 +389,12 @@ pub async fn connect_bare(dir: &RuntimeDir) -> Result<UnixStream, LinkError> {
 
 #[cfg(test)]
 mod tests {
+    use apex_replica::ids::RequestId;
+    use apex_replica::protocol::request::Inspection;
+
     use super::runtime::Surroundings;
     use super::scratch::Scratch;
     use super::*;
-    use apex_replica::protocol::v2::Query;
     use tokio::io::{AsyncReadExt, AsyncWriteExt};
     use tokio::net::UnixListener;
 
@@ -483,8 +442,7 @@ mod tests {
         let fake = Fake::new();
         for other in [
             Preamble {
-                protocol_min: 8,
-                protocol_max: 9,
+                protocol: 9,
                 ..theirs()
             },
             Preamble {
@@ -506,7 +464,6 @@ mod tests {
         let fake = Fake::new();
         let (link, mut stream) = fake.connect(&theirs().encode()).await;
         let mut link = link.unwrap();
-        link.features = Features::ALL;
         link.start_heartbeat().unwrap();
         tokio::time::pause();
         for byte in wire::encode_server(&ServerMessage::Pong(HEARTBEAT)) {
@@ -610,10 +567,11 @@ mod tests {
         let fake = Fake::new();
         let (link, mut stream) = fake.connect(&theirs().encode()).await;
         let mut link = link.unwrap();
-        let text = |byte: char| ClientMessage::Query {
-            request: RequestId::new(1),
-            session: None,
-            query: Query::Text(byte.to_string().repeat(1 << 20)),
+        let text = |byte: char| {
+            ClientMessage::request(
+                RequestId::new(1),
+                Inspection::Text(byte.to_string().repeat(1 << 20)),
+            )
         };
         let ping = [ClientMessage::Ping(3)];
         let sent: Vec<ClientMessage> = ('a'..='h').map(text).chain(ping).collect();
@@ -673,11 +631,10 @@ mod tests {
         let fake = Fake::new();
         let (link, _stream) = fake.connect(&theirs().encode()).await;
         let mut link = link.unwrap();
-        let message = ClientMessage::Query {
-            request: RequestId::new(1),
-            session: None,
-            query: Query::Text("x".repeat(OUT_LEN_MAX + (1 << 20))),
-        };
+        let message = ClientMessage::request(
+            RequestId::new(1),
+            Inspection::Text("x".repeat(OUT_LEN_MAX + (1 << 20))),
+        );
         link.send(&message).unwrap();
         let ping = ClientMessage::Ping(1);
         let refused = (0..OUT_COUNT_MAX).find_map(|_| link.send(&ping).err());

@@ -14,6 +14,7 @@ use std::time::Duration;
 use std::{env, io};
 
 use apex_ui_model::progress::Progress;
+use apex_ui_model::shutdown::Sequel;
 use apex_ui_model::theme::{Depth, Surroundings, Theme, rgb};
 use apex_ui_model::{Effect, Event, TERMINAL_COPY_LEN_MAX};
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
@@ -69,8 +70,8 @@ impl From<io::Error> for UiError {
     }
 }
 
-/// The final message, and the session that the user switched to.
-type Outcome = Result<(String, Option<String>), UiError>;
+/// The final message, and what follows.
+type Outcome = Result<(String, Option<Sequel>), UiError>;
 
 /// Shows a session until the user leaves it, and restores the terminal.
 ///
@@ -97,7 +98,7 @@ pub(crate) async fn show(start: Start) -> Outcome {
     }));
     let ending = Box::pin(driver.run(&mut tui)).await;
     match (ending.message, tui.error) {
-        (Ok(message), _) => Ok((message, ending.next_session)),
+        (Ok(message), _) => Ok((message, ending.sequel)),
         (Err(message), Some(error)) if message == error.to_string() => Err(error),
         (Err(message), _) => Err(UiError::Lost(message)),
     }

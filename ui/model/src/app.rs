@@ -69,9 +69,8 @@ use std::sync::Arc;
 use apex_commands::exec;
 use apex_replica::ids::{Millis, RequestId};
 use apex_replica::model::buffer::Buffer;
-use apex_replica::protocol::features::{Feature, Features};
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::{ClientMessage, Hello, ServerMessage};
+use apex_replica::protocol::request::Request;
+use apex_replica::protocol::{ClientMessage, Hello, ServerMessage};
 use apex_replica::replica::client::{Client, ClientEvent};
 
 pub use self::actions::default_keymap;
@@ -97,7 +96,6 @@ use self::tools::channel::{self, Channel};
 use self::tools::viewports::Viewports;
 pub use self::windows::media::Embed;
 use self::workspace::Workspace;
-use self::workspace::delivery::Transport;
 pub use self::workspace::geometry::catalog::STDIN_WINDOW;
 use crate::browser::BrowserEvent;
 use crate::browser::parts::Controls;
@@ -105,6 +103,7 @@ use crate::input::Input;
 use crate::layout::Size;
 use crate::progress::Progress;
 use crate::remote::LoginEvent;
+use crate::shutdown::UnsentKeys;
 use crate::spool::{HeldTexts, Stranded};
 use crate::theme::Role;
 use crate::theme::scheme::Scheme;
@@ -147,6 +146,9 @@ impl App {
         let vim_keys = opening.vim_keys.or(bindings.keymap.has_vim_keys());
         let mut ws = Workspace::new(hello, size);
         ws.session.delivery.next_stream = seed;
+        for keys in std::mem::take(&mut opening.unsent_keys) {
+            ws.session.delivery.adopt(&mut ws.session.client, keys);
+        }
         ws.peers.name = opening.name.take();
         ws.own_vim_keys = vim_keys;
         ws.server = opening.server.as_ref().map(|server| server.name.clone());
@@ -209,10 +211,11 @@ impl App {
                 self.connection = Connection::Denied(why.clone());
                 self.router.on_login_needed(why);
             }
-            Event::Connected(features) => {
+            Event::Connected => {
                 self.router.on_connected();
-                self.connect(features);
+                self.connect();
             }
+            Event::Superseded => ws.exit = Some(Exit::Restart),
             Event::Fatal(why) => self.end(why),
             Event::Rest => {
                 for event in ws.session.client.do_idle_work(&mut ws.session.outbox) {
@@ -230,19 +233,11 @@ impl App {
     }
 
     /// Sends the first messages of a connection.
-    fn connect(&mut self, features: Features) {
+    fn connect(&mut self) {
         let ws = &mut self.ws;
-        ws.session.client.set_daemon_features(features);
-        ws.session.delivery.transport = if features.has(Feature::TerminalInput) {
-            Transport::Numbered
-        } else {
-            Transport::Plain
-        };
-        if features.has(Feature::Sharing) {
-            let share = Effect::Request(RequestId::default(), Request::Share);
-            ws.effects.push(share);
-        }
-        self.feed.connect(features, self.router.opening());
+        ws.effects
+            .push(Effect::Send(ClientMessage::tell(Request::Share)));
+        self.feed.connect(self.router.opening());
         if ws.session.is_attached() {
             let hello = self.rejoin();
             let inventory = self.inventory();
@@ -253,7 +248,8 @@ impl App {
         if self.router.opening().files.is_empty()
             && let Some((id, request)) = self.excerpt.request(ws)
         {
-            ws.effects.push(Effect::Request(id, request));
+            ws.effects
+                .push(Effect::Send(ClientMessage::Request(id, request)));
         }
         let inventory = self.feed.inventory(ws, self.router.opening());
         ws.effects.extend(inventory);
@@ -528,18 +524,14 @@ impl App {
         self.connection.flush(&mut self.ws.session)
     }
 
-    /// Takes the extension requests to send after the messages of [`Self::flush`].
-    pub(crate) fn take_extensions(&mut self) -> Vec<(RequestId, Request)> {
-        std::mem::take(&mut self.ws.session.extensions)
+    /// Takes the requests to send after the messages of [`Self::flush`].
+    pub(crate) fn take_requests(&mut self) -> Vec<(RequestId, Request)> {
+        std::mem::take(&mut self.ws.session.requests)
     }
 
     /// Takes terminal input that can be sent ahead of [`Self::flush`].
-    pub(crate) fn take_keys(&mut self) -> Vec<ClientMessage> {
+    pub(crate) fn take_keys(&mut self) -> Vec<(RequestId, Request)> {
         self.ws.session.take_terminal_input()
-    }
-
-    pub(crate) fn take_numbered_keys(&mut self) -> Vec<(RequestId, Request)> {
-        self.ws.session.take_numbered_input()
     }
 
     /// Takes the final messages to the daemon.
@@ -604,6 +596,27 @@ impl App {
     /// Returns the session that the user chose to switch to.
     pub(crate) fn next_session(&self) -> Option<String> {
         self.router.next_session()
+    }
+
+    /// Says what the user must do before this UI can be replaced without a loss. The next UI gets
+    /// only the spool, and would send the following keys elsewhere than a dialog or a mode does.
+    pub(crate) fn obstacle_to_restart(&self, has_spool_failed: bool) -> Option<&'static str> {
+        let ws = &self.ws;
+        if !ws.session.is_attached() {
+            return None;
+        }
+        let has_only_copy = has_spool_failed
+            || !self.sole_copies().is_empty()
+            || self.unconfirmed().has_private_text()
+            || self.router.holds_private_text(ws);
+        if has_only_copy {
+            return Some("only this UI has some of your text, so copy it, exit and start again");
+        }
+        (!self.router.is_at_rest(ws)).then_some("press Esc to continue in the new version")
+    }
+
+    pub(crate) fn unsent_keys(&self) -> Vec<UnsentKeys> {
+        self.ws.session.delivery.unsent()
     }
 
     pub(crate) fn sole_copies(&self) -> Vec<Buffer> {

@@ -1,7 +1,7 @@
 //! When to reconnect to the daemon, and whether to start one.
 
 use apex_replica::ids::Millis;
-use apex_replica::protocol::v2::ServerMessage;
+use apex_replica::protocol::{ErrorCode, ServerMessage};
 
 /// The delay before the first attempt. Each failure doubles it.
 const DELAY_MIN_MS: u64 = 50;
@@ -34,8 +34,9 @@ impl Backoff {
 
     /// Notes a message from the daemon.
     pub(crate) fn on_message(&mut self, message: &ServerMessage) {
-        self.is_stopped |=
-            matches!(message, ServerMessage::Error { error, .. } if error.is_daemon_stop());
+        if let ServerMessage::Error { error, .. } = message {
+            self.is_stopped |= error.code == ErrorCode::Stopped;
+        }
     }
 
     /// Returns the next attempt after a connection has closed or an attempt has failed.

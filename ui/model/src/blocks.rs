@@ -143,9 +143,10 @@ fn build<'a, T: Builder>(
 
 /// Returns a range of `old` outside which it is the same as `new`.
 fn difference(old: &[u8], new: &[u8]) -> Range<usize> {
-    let heads = old
-        .chunks_exact(STRIDE_LEN)
-        .zip(new.chunks_exact(STRIDE_LEN));
+    let heads = std::iter::zip(
+        old.as_chunks::<STRIDE_LEN>().0,
+        new.as_chunks::<STRIDE_LEN>().0,
+    );
     let start = heads.take_while(|(a, b)| a == b).count() * STRIDE_LEN;
     let tails = old[start..]
         .rchunks_exact(STRIDE_LEN)

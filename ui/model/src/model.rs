@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 
 use apex_replica::ids::Millis;
 use apex_replica::model::state::State;
-use apex_replica::protocol::v2::{ClientMessage, Hello, ServerMessage};
+use apex_replica::protocol::{ClientMessage, Hello, ServerMessage};
 use apex_replica::timeouts::Deadline;
 
 use crate::app::{App, Effect, Embed, Event, Exit, Opening, Region};
@@ -13,7 +13,7 @@ use crate::backoff::Backoff;
 use crate::browser::parts::Controls;
 use crate::layout::Size;
 use crate::progress::Progress;
-use crate::shutdown::Shutdown;
+use crate::shutdown::{Sequel, Shutdown};
 use crate::spool::Recorder;
 use crate::theme::Role;
 use crate::view::Status;
@@ -21,6 +21,8 @@ use crate::view::grid::Grid;
 
 /// How long leaving waits for the daemon to confirm the user's work.
 const LEAVE_MS: u64 = 2000;
+/// The last words of a UI whose front end finds no newer release to continue in.
+const SUPERSEDED: &str = "apex was upgraded; run `apex web start` to serve the new version";
 
 /// The step that produces the next effects. Each leads on to an earlier variant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -88,13 +90,21 @@ impl Model {
     /// whether more messages may be handled before the effects are taken.
     pub fn handle(&mut self, now: Millis, event: Event) -> bool {
         self.now = now;
+        let event = match event {
+            Event::Superseded => match self.app.obstacle_to_restart(self.recorder.is_suspended()) {
+                Some(why) => Event::Lost(format!("apex was upgraded; {why}")),
+                None => Event::Superseded,
+            },
+            event => event,
+        };
+
         let mut retry = None;
         match (&event, &mut self.phase) {
             (_, Phase::Done)
             | (Event::Input(_) | Event::Mouse(..) | Event::Browser(_), Phase::Ending { .. }) => {
                 return false;
             }
-            (Event::Connected(_), _) => self.backoff.on_connected(now),
+            (Event::Connected, _) => self.backoff.on_connected(now),
             (Event::Message(message), _) => self.backoff.on_message(message),
             (Event::Lost(_), Phase::Ending { .. }) if !self.app.must_ask_before_leaving() => {}
             (Event::Lost(_), _) => retry = Some(self.backoff.on_lost(now)),
@@ -204,7 +214,9 @@ impl Model {
                 let deadline = self.now.after(Deadline::Exit.scale(LEAVE_MS));
                 self.phase = Phase::Ending { exit, deadline };
             }
-            (Some(Exit::Fail(_)), Phase::Ending { deadline, .. }) => *deadline = self.now,
+            (Some(Exit::Fail(_) | Exit::Restart), Phase::Ending { deadline, .. }) => {
+                *deadline = self.now
+            }
             _ => {}
         }
     }
@@ -235,17 +247,15 @@ impl Model {
     /// Returns whether there were keys that nothing else has to precede.
     fn send_keys(&mut self) -> bool {
         let count = self.effects.len();
+        let keys = self.app.take_keys().into_iter();
         self.effects
-            .extend(self.app.take_keys().into_iter().map(Effect::Send));
-        let numbered = self.app.take_numbered_keys().into_iter();
-        self.effects
-            .extend(numbered.map(|(id, request)| Effect::Request(id, request)));
+            .extend(keys.map(|(id, request)| Effect::Send(ClientMessage::Request(id, request))));
         self.effects.len() > count
     }
 
     fn send(&mut self) -> Step {
         if let Phase::Ending {
-            exit: Exit::Fail(_),
+            exit: Exit::Fail(_) | Exit::Restart,
             ..
         } = self.phase
         {
@@ -257,9 +267,10 @@ impl Model {
             self.effects.extend(self.app.inventory());
         }
         self.effects.extend(messages.into_iter().map(Effect::Send));
-        let requests = self.app.take_extensions().into_iter();
-        self.effects
-            .extend(requests.map(|(id, request)| Effect::Request(id, request)));
+        let requests = self.app.take_requests().into_iter();
+        self.effects.extend(
+            requests.map(|(id, request)| Effect::Send(ClientMessage::Request(id, request))),
+        );
         self.collect();
         if self.app.take_stale() {
             Step::Paint
@@ -299,7 +310,12 @@ impl Model {
                     .extend(self.app.leave().into_iter().map(Effect::Send));
                 (problem, farewell.clone(), Some(*deadline))
             }
+            Exit::Restart => (None, SUPERSEDED.into(), None),
             Exit::Fail(why) => (Some(why.clone()), String::new(), None),
+        };
+        let sequel = match exit {
+            Exit::Restart => Some(Sequel::Restart(self.app.unsent_keys())),
+            Exit::Leave(_) | Exit::Fail(_) => self.app.next_session().map(Sequel::Session),
         };
         let mut sole_copies = self.app.sole_copies();
         if self.recorder.is_suspended() {
@@ -311,7 +327,7 @@ impl Model {
         self.effects.push_back(Effect::Shutdown(Shutdown {
             flush_until,
             sole_copies,
-            next_session: self.app.next_session(),
+            sequel,
             problem,
             farewell,
         }));

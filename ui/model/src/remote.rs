@@ -4,7 +4,7 @@ use std::num::NonZeroU16;
 use std::str::FromStr;
 
 use apex_replica::bytes::Bytes;
-use apex_replica::protocol::v2::wording::advice::{self, Piece};
+use apex_replica::protocol::wording::advice::{self, Piece};
 
 /// The subcommands that `--ssh` refuses, because they concern the machine that they run on.
 const LOCAL_COMMANDS: [&str; 7] = [

@@ -1,7 +1,9 @@
 //! The last steps of a UI, and its final message.
 
-use apex_replica::ids::Millis;
+use apex_replica::ids::{Millis, TermId};
 use apex_replica::model::buffer::Buffer;
+use apex_replica::stored::terminal::Position;
+use serde::{Deserialize, Serialize};
 
 /// What a front end must do before it exits: flush the connection, save the sole copies and close
 /// the spool. It then shows [`Self::message`].
@@ -11,11 +13,27 @@ pub struct Shutdown {
     pub flush_until: Option<Millis>,
     /// Unsaved buffers that no session holds any more, or whose last edits no spool could keep.
     pub sole_copies: Vec<Buffer>,
-    /// The session that the user chose to switch to.
-    pub next_session: Option<String>,
+    pub sequel: Option<Sequel>,
     /// What went wrong, or is not confirmed.
     pub(crate) problem: Option<String>,
     pub(crate) farewell: String,
+}
+
+/// What follows a UI that has shut down.
+#[derive(Debug, PartialEq, Eq)]
+pub enum Sequel {
+    /// The session that the user chose to switch to.
+    Session(String),
+    /// The same UI in the daemon's release, which finds the edits in the spool.
+    Restart(Vec<UnsentKeys>),
+}
+
+/// Input for a terminal that the daemon has not confirmed. Later releases must read its fields.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct UnsentKeys {
+    pub(crate) term: TermId,
+    pub(crate) start: Position,
+    pub(crate) bytes: Vec<u8>,
 }
 
 /// How the steps of a [`Shutdown`] went.
@@ -35,6 +53,10 @@ impl Shutdown {
     /// # Errors
     /// The UI failed, or some of the user's work is not in the session.
     pub fn message(&self, cleanup: Cleanup) -> Result<String, String> {
+        if matches!(self.sequel, Some(Sequel::Restart(_))) {
+            return Ok(self.farewell.clone());
+        }
+
         let stalled = cleanup.is_stalled;
         let stalled = stalled.then(|| "the daemon has not accepted the latest changes".into());
         let rescued = cleanup.rescued.map(|rescued| match rescued {

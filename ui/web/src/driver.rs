@@ -4,16 +4,15 @@ use std::collections::VecDeque;
 
 use apex_commands::exec::Job;
 use apex_replica::ids::RequestId;
-use apex_replica::protocol::features::{Feature, HEARTBEAT};
-use apex_replica::protocol::v2::extension::feed::Delivery;
-use apex_replica::protocol::v2::extension::{self, ClientFrame, Request};
-use apex_replica::protocol::v2::{ClientMessage, ServerMessage};
+use apex_replica::protocol::feed::Delivery;
+use apex_replica::protocol::request::Request;
 use apex_replica::protocol::wire::WireError;
+use apex_replica::protocol::{ClientMessage, HEARTBEAT, ServerMessage};
 use apex_ui_model::handshake::Handshake;
 use apex_ui_model::heartbeat::Heartbeat;
 use apex_ui_model::input::Buttons;
 use apex_ui_model::remote::{LoginEffect, LoginEvent, is_denial};
-use apex_ui_model::shutdown::{Cleanup, Shutdown};
+use apex_ui_model::shutdown::{Cleanup, Sequel, Shutdown};
 use apex_ui_model::spool::{Change, Recording};
 use apex_ui_model::{Effect, Event, Model};
 
@@ -145,8 +144,14 @@ impl Driver {
     fn receive(&mut self, bytes: &[u8]) {
         match self.decode(bytes) {
             Ok(()) => {}
+            Err(WireError::Version { ours, theirs })
+                if ours.is_older_than(&theirs) && self.model.is_some() =>
+            {
+                self.link = Link::Down;
+                self.report(Event::Superseded);
+            }
             Err(error @ WireError::Version { .. }) => self.fail(format!(
-                "{error}\nrestart the daemon and `apex web` with the same version of apex"
+                "{error}\nrun `apex web start` with the newer of these versions"
             )),
             Err(error) => self.lose(error.to_string()),
         }
@@ -185,25 +190,25 @@ impl Driver {
     fn join(&mut self) {
         if self.model.is_none() {
             if let Some(query) = self.startup.next_query() {
-                return self.send(&ClientFrame::Message(query));
+                return self.send(&query);
             }
             if !self.startup.has_edits() {
                 self.outputs.push_back(Output::RemoveOrphans);
             }
             self.model = Some(std::mem::take(&mut self.startup).into_model());
         }
-        if let Some(features) = self.link.features() {
+        if self.link.is_up() {
             self.is_logging_in = false;
-            self.report(Event::Connected(features));
+            self.report(Event::Connected);
         }
     }
 
     fn beat(&mut self) {
-        // An ssh login behind the gateway is silent, and so is an older daemon during an upload.
+        // An ssh login behind the gateway is silent.
         self.heartbeat.is_patient = match &self.link {
             Link::Down => return,
             Link::Opening(_) => true,
-            Link::Up(features, _) => !features.has(Feature::Heartbeat),
+            Link::Up(_) => false,
         };
         match self.heartbeat.beat(now()) {
             Ok(()) => self.ping(),
@@ -212,11 +217,11 @@ impl Driver {
     }
 
     fn ping(&mut self) {
-        self.send(&ClientFrame::Message(ClientMessage::Ping(HEARTBEAT)));
+        self.send(&ClientMessage::Ping(HEARTBEAT));
     }
 
     fn refuse(&mut self, snapshot_len: u64) {
-        self.send(&ClientFrame::Message(ClientMessage::Detach));
+        self.send(&ClientMessage::Detach);
         self.fail(format!(
             "this session is too large for this browser: it has {} MiB, and the limit is {} MiB\n\
              close its largest files with `apex` in a terminal, then reload",
@@ -239,28 +244,15 @@ impl Driver {
         self.report(Event::Fatal(reason));
     }
 
-    fn send(&mut self, frame: &ClientFrame) {
-        if let Some(bytes) = self.link.encode(frame) {
+    fn send(&mut self, message: &ClientMessage) {
+        if let Some(bytes) = self.link.encode(message) {
             self.outputs.push_back(Output::Send { bytes });
         }
     }
 
-    /// Sends an extension request, or refuses it on behalf of a daemon that would skip it.
-    fn request(&mut self, id: RequestId, request: Request) {
-        let features = self.link.features();
-        if features.is_none_or(|features| features.has(request.feature())) {
-            return self.send(&ClientFrame::Extension(id, request));
-        }
-        self.report(Event::Message(ServerMessage::Reply {
-            request: id,
-            answer: Err(extension::unsupported()),
-        }));
-    }
-
     fn apply(&mut self, effect: Effect) {
         let output = match effect {
-            Effect::Send(message) => return self.send(&ClientFrame::Message(message)),
-            Effect::Request(id, request) => return self.request(id, request),
+            Effect::Send(message) => return self.send(&message),
             Effect::HangUp(error) => return self.lose(error.message),
             Effect::Shutdown(shutdown) => return self.shut_down(shutdown),
             Effect::Redraw => return self.encoder = Encoder::default(),
@@ -318,11 +310,21 @@ impl Driver {
             self.outputs.push_back(Output::Rescue { name, bytes });
             cleanup.rescued = Some(Ok("the links below; download them before you leave".into()));
         }
-        let message = shutdown.message(cleanup);
+        let mut message = shutdown.message(cleanup);
+        let mut next_session = None;
+        match shutdown.sequel {
+            Some(Sequel::Session(label)) => next_session = Some(label),
+            // They may be a password, so the browser's storage must not carry them over.
+            Some(Sequel::Restart(keys)) if !keys.is_empty() => {
+                let lost = "apex was upgraded before a terminal got your last keys; reload";
+                message = Err(lost.into());
+            }
+            Some(Sequel::Restart(_)) | None => {}
+        }
         self.outputs.push_back(Output::Ended {
             is_error: message.is_err(),
             message: message.unwrap_or_else(|message| message),
-            next_session: shutdown.next_session,
+            next_session,
         });
     }
 }

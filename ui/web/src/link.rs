@@ -1,9 +1,7 @@
 //! The protocol's state of the connection. The page owns the socket.
 
-use apex_replica::protocol::features::{Feature, Features};
-use apex_replica::protocol::v2::ServerMessage;
-use apex_replica::protocol::v2::extension::ClientFrame;
 use apex_replica::protocol::wire::{self, Frames, WireError};
+use apex_replica::protocol::{ClientMessage, ServerMessage};
 use apex_ui_model::handshake::Handshake;
 
 #[derive(Debug, Default)]
@@ -11,7 +9,7 @@ pub(crate) enum Link {
     #[default]
     Down,
     Opening(Handshake),
-    Up(Features, Frames),
+    Up(Frames),
 }
 
 impl Link {
@@ -21,41 +19,31 @@ impl Link {
             Self::Down => {}
             Self::Opening(handshake) => {
                 if let Some(mut agreed) = handshake.push(bytes)? {
-                    if agreed.features.has(Feature::Compression) {
-                        agreed.answer.extend(wire::request_compression());
-                    }
-                    *self = Self::Up(agreed.features, agreed.frames);
+                    agreed.answer.extend(wire::request_compression());
+                    *self = Self::Up(agreed.frames);
                     return Ok(Some(agreed.answer));
                 }
             }
-            Self::Up(_, frames) => frames.push(bytes),
+            Self::Up(frames) => frames.push(bytes),
         }
         Ok(None)
     }
 
-    /// Returns a frame's bytes, unless nothing can be sent now.
-    pub(crate) fn encode(&self, frame: &ClientFrame) -> Option<Vec<u8>> {
-        let is_compressed = self.features()?.has(Feature::Compression);
-        let bytes = wire::encode_client_frame(frame);
-        Some(if is_compressed {
-            wire::compress(bytes)
-        } else {
-            bytes
-        })
+    /// Returns a message's bytes, unless nothing can be sent now.
+    pub(crate) fn encode(&self, message: &ClientMessage) -> Option<Vec<u8>> {
+        self.is_up()
+            .then(|| wire::compress(wire::encode_client(message)))
     }
 
     pub(crate) fn next_message(&mut self) -> Result<Option<ServerMessage>, WireError> {
         match self {
-            Self::Up(_, frames) => frames.next_server(),
+            Self::Up(frames) => frames.next_server(),
             Self::Down | Self::Opening(_) => Ok(None),
         }
     }
 
-    /// Returns the daemon's features while messages can be sent.
-    pub(crate) const fn features(&self) -> Option<Features> {
-        match self {
-            Self::Up(features, _) => Some(*features),
-            Self::Down | Self::Opening(_) => None,
-        }
+    /// Returns whether messages can be sent.
+    pub(crate) const fn is_up(&self) -> bool {
+        matches!(self, Self::Up(_))
     }
 }

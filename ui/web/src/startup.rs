@@ -8,10 +8,10 @@ use std::collections::{BTreeMap, VecDeque};
 
 use apex_replica::ids::RequestId;
 use apex_replica::model::entry::AttachmentKind;
-use apex_replica::protocol::v2::{
-    Answer, ClientMessage, Hello, Query, ServerMessage, SessionInfo, SessionName, Takeover,
-};
 use apex_replica::protocol::wire::WireError;
+use apex_replica::protocol::{
+    Answer, ClientMessage, Hello, ServerMessage, SessionInfo, SessionName, Takeover,
+};
 use apex_ui_model::layout::Size;
 use apex_ui_model::progress::{Progress, Stage};
 use apex_ui_model::spool::Recording;
@@ -35,20 +35,16 @@ pub(crate) struct Startup {
 impl Startup {
     /// Returns the next query, or `None` once the model can be created.
     pub(crate) fn next_query(&self) -> Option<ClientMessage> {
-        let (session, query) = if self.found.is_empty() {
-            let mut orphans = self.orphans.iter();
-            orphans.find_map(|orphan| {
-                let (shard, from) = orphan.next_unchecked()?;
-                Some((orphan.session(), Query::Entries { shard, from }))
-            })?
-        } else {
-            (None, Query::Sessions)
-        };
-        Some(ClientMessage::Query {
-            // The daemon does not answer request 0.
-            request: RequestId::new(1),
-            session: session.map(SessionName::Id),
-            query,
+        if !self.found.is_empty() {
+            return Some(ClientMessage::tell(DaemonRequest::ListSessions));
+        }
+        self.orphans.iter().find_map(|orphan| {
+            let (shard, from) = orphan.next_unchecked()?;
+            let session = orphan.session().map(SessionName::Id);
+            Some(ClientMessage::tell(Request::Inspect(
+                session,
+                Inspection::Entries(shard, from),
+            )))
         })
     }
 
@@ -63,14 +59,12 @@ impl Startup {
             return Ok(false);
         };
         if !self.found.is_empty() {
-            match answer {
-                Ok(Answer::Sessions(sessions)) => self.sift(&sessions, outputs),
-                _ => self.sift(&[], outputs),
-            }
+            let sessions = answer.and_then(|it| TypedDaemonRequest::list_sessions().decode(&it));
+            self.sift(&sessions.unwrap_or_default(), outputs);
             return Ok(false);
         }
         let entries = match answer {
-            Ok(Answer::Entries { entries, .. }) => entries,
+            Ok(Answer::Entries(Entries { entries, .. })) => entries,
             _ => Vec::new(),
         };
         let mut orphans = self.orphans.iter_mut();

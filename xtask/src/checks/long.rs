@@ -181,6 +181,17 @@ const PARTS: &[Part] = &[
         steps: &[Work::Named(INTEGRATION, "e2e::install:: e2e::ssh::")],
     },
     Part {
+        name: "upgrade",
+        prepare: || {
+            toolchain::of("release").run_quietly()?;
+            build_page()
+        },
+        steps: &[
+            Work::Named(INTEGRATION, "upgrade::from_release::"),
+            Work::Job(test_page_upgrade),
+        ],
+    },
+    Part {
         name: "portable",
         prepare: || {
             toolchain::require("lsof /sbin/mkfs.exfat /sbin/mount.exfat-fuse")?;
@@ -314,6 +325,11 @@ fn build_page() -> Result<(), ChoreError> {
 fn test_page() -> Result<(), ChoreError> {
     let (programs, page) = dist::programs_and_page()?;
     Ok(browser::test(&programs, &page, "")?)
+}
+
+fn test_page_upgrade() -> Result<(), ChoreError> {
+    let (programs, page) = dist::programs_and_page()?;
+    Ok(browser::test_upgrade(&programs, &page)?)
 }
 
 #[cfg(test)]

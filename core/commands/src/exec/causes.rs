@@ -8,9 +8,8 @@ use core::mem;
 use apex_replica::ids::{BufferId, Millis, NoticeId, RequestId, ViewId, WindowId};
 use apex_replica::model::entry::{BufferKind, Origin};
 use apex_replica::model::proposal::{Change, Proposal};
-use apex_replica::protocol::features::Feature;
-use apex_replica::protocol::v2::extension::cause::{Attribution, Cause, Subject, needs_right};
-use apex_replica::protocol::v2::{ClientMessage, ServerMessage};
+use apex_replica::protocol::cause::{Attribution, Cause, Subject, needs_right};
+use apex_replica::protocol::{ClientMessage, ServerMessage};
 use apex_replica::replica::judge::SAME_SELECTION;
 use apex_replica::replica::node::Node;
 use apex_replica::replica::windows;
@@ -134,10 +133,6 @@ impl Causes {
 
     /// Returns the right of the proposal or the script's command that has just arrived.
     pub(super) fn take_right(&mut self, node: &Node) -> Right {
-        // An older daemon does not tell the user's own commands from the rest.
-        if !node.daemon_features().has(Feature::Causes) {
-            return self.keyboard.direct();
-        }
         match self.next.take() {
             Some(cause) if cause.ui != node.attachment() => Right::Foreign,
             cause => self.keyboard.right_of(cause),
@@ -199,9 +194,6 @@ impl Causes {
                 Change::Select { view, at } if !is_allowed && focus == Some(*view) => {
                     let at = mem::replace(at, SAME_SELECTION);
                     self.undecided.push(Change::Select { view: *view, at });
-                }
-                Change::Board { name, .. } if !node.daemon_features().has(Feature::Causes) => {
-                    self.expect(name.clone(), Writer::Update, None);
                 }
                 _ => {}
             }

@@ -10,8 +10,8 @@ use apex_replica::ids::ViewId;
 use apex_replica::model::entry::BufferKind;
 use apex_replica::model::records::DIALOG_COMMANDS;
 use apex_replica::model::state::State;
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::typed::Typed;
+use apex_replica::protocol::request::DaemonRequest;
+use apex_replica::protocol::typed::Typed;
 use apex_replica::settings::claims;
 use apex_replica::text::name;
 
@@ -69,13 +69,13 @@ pub(super) fn check(cx: &mut Context<'_>, candidate: Candidate, then: impl Then)
         };
         Err(ask(cx, question, &dangers.join(" and ")))
     };
-    if !starts_program || !cx.env.has_extensions {
+    if !starts_program {
         return decide(cx, starts_program);
     }
     // Later keys wait, because they could change the selection that the command acts on.
     cx.task().moves_focus = true;
-    let Typed { request, codec } = Request::require_trust(cx.task().directory.clone());
-    cx.ask_extension(Purpose::Query, request, move |cx, reply| {
+    let Typed { request, codec } = DaemonRequest::require_trust(cx.task().directory.clone());
+    cx.ask(Purpose::Query, request, move |cx, reply| {
         cx.task().moves_focus = false;
         let is_trusted = reply
             .answer

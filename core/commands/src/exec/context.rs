@@ -17,10 +17,10 @@ use apex_replica::ids::{
 use apex_replica::limits;
 use apex_replica::model::buffer::{Buffer, errors_name};
 use apex_replica::model::proposal::{Change, Outcome};
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::exec::Report;
-use apex_replica::protocol::v2::extension::typed::{Payload, Typed};
-use apex_replica::protocol::v2::{Answer, ClientMessage, ErrorCode, ErrorMessage, Query};
+use apex_replica::protocol::exec::Report;
+use apex_replica::protocol::request::{DaemonRequest, ProcessRequest};
+use apex_replica::protocol::typed::{Lines, Payload, Typed};
+use apex_replica::protocol::{Answer, Asking, ClientMessage, ErrorCode, ErrorMessage};
 use apex_replica::replica::feed::NOT_ARRIVED;
 use apex_replica::replica::undo::{self, Direction};
 use apex_replica::replica::{private, windows};
@@ -369,11 +369,7 @@ impl<'a> Context<'a> {
         }
         if let Some(id) = self.task().script {
             let report = mem::take(&mut self.task().report);
-            self.emit(if self.env.has_ui() {
-                Effect::Extension(RequestId::default(), Request::CommandFinished(id, report))
-            } else {
-                Effect::Done { id, report }
-            });
+            self.emit(Effect::Done { id, report });
         }
         self.runtime.tasks.remove(&self.current);
     }
@@ -475,7 +471,10 @@ impl<'a> Context<'a> {
 
     pub(super) fn kill(&mut self, process: ProcessId) {
         let request = RequestId::default();
-        self.emit(Effect::Send(ClientMessage::Kill { request, process }));
+        self.emit(Effect::Send(ClientMessage::request(
+            request,
+            ProcessRequest::Kill(process),
+        )));
     }
 }
 
@@ -700,40 +699,29 @@ impl Context<'_> {
     pub(crate) fn ask(
         &mut self,
         purpose: Purpose,
-        message: impl FnOnce(RequestId) -> ClientMessage,
+        message: impl Asking,
         then: impl ThenWith<Reply>,
     ) -> Result {
         let id = self.await_reply(purpose, Box::new(then))?;
-        self.emit(Effect::Send(message(id)));
+        self.emit(Effect::Send(message.into_message(id)));
         Ok(())
     }
 
     /// Sends a request whose reply matters only if it is an error.
-    pub(crate) fn request(&mut self, message: impl FnOnce(RequestId) -> ClientMessage) -> Result {
+    pub(crate) fn request(&mut self, message: impl Asking) -> Result {
         self.ask(Purpose::Other, message, |_, reply| {
             Ok(reply.answer.map(drop)?)
         })
-    }
-
-    pub(crate) fn ask_extension(
-        &mut self,
-        purpose: Purpose,
-        request: Request,
-        then: impl ThenWith<Reply>,
-    ) -> Result {
-        let id = self.await_reply(purpose, Box::new(then))?;
-        self.emit(Effect::Extension(id, request));
-        Ok(())
     }
 
     /// Continues with the decoded answer. An error ends the command.
     pub(crate) fn ask_typed<T: Payload>(
         &mut self,
         purpose: Purpose,
-        Typed { request, codec }: Typed<Request, T>,
+        Typed { request, codec }: Typed<impl Asking, T>,
         then: impl ThenWith<T>,
     ) -> Result {
-        self.ask_extension(purpose, request, move |cx, reply| {
+        self.ask(purpose, request, move |cx, reply| {
             then(cx, codec.decode(&reply.answer?)?)
         })
     }
@@ -777,15 +765,8 @@ impl Context<'_> {
             self.emit(Effect::Probe { probe, paths });
             return Ok(());
         }
-        let message = |request| ClientMessage::Query {
-            request,
-            session: None,
-            query: Query::Files(paths),
-        };
-        self.ask(Purpose::Query, message, |cx, reply| match reply.answer? {
-            Answer::Lines(found) => then(cx, found),
-            _ => then(cx, Vec::new()),
-        })
+        let request = DaemonRequest::existing_files(paths);
+        self.ask_typed(Purpose::Query, request, |cx, Lines(found)| then(cx, found))
     }
 
     /// Proposes changes to the leaders of their buffers.

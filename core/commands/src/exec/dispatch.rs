@@ -213,6 +213,9 @@ pub(super) fn follow_up(cx: &mut Context<'_>, follow_up: &FollowUp) {
         }
         FollowUp::Get(buffer) => files::reload(cx, buffer),
         FollowUp::Open { path, address } => show::follow(cx, right, Change::Open { path, address }),
+        FollowUp::OpenBeside { path, address } => {
+            show::follow(cx, right, Change::OpenBeside { path, address })
+        }
         FollowUp::Look { window, text } => show::follow(cx, right, Change::Look { window, text }),
     });
 }

@@ -1,13 +1,12 @@
 //! The actions that the engine asks its driver to take.
 
+use crate::exec::SudoSave;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use apex_replica::ids::{BufferId, GroupId, RequestId, TermId, Version, ViewId};
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::exec::Report;
-use apex_replica::protocol::v2::extension::sudo::SudoSave;
-use apex_replica::protocol::v2::{ClientMessage, ErrorMessage};
+use apex_replica::ids::{BufferId, GroupId, TermId, Version, ViewId};
+use apex_replica::protocol::exec::Report;
+use apex_replica::protocol::{ClientMessage, ErrorMessage};
 use apex_replica::text::Span;
 
 use super::invocation::Invocation;
@@ -83,8 +82,6 @@ impl UiCommand {
 pub enum Effect {
     /// Send a request or a proposal, after the entries appended so far.
     Send(ClientMessage),
-    /// Send an extension request, after all other messages.
-    Extension(RequestId, Request),
     /// Find out which files exist, then call `probed`.
     Probe {
         /// The id to pass back.

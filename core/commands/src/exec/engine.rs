@@ -6,8 +6,8 @@ use alloc::vec::Vec;
 use core::fmt;
 
 use apex_replica::ids::{BufferId, Millis, Shard, Version, ViewId};
-use apex_replica::protocol::v2::ErrorMessage;
-use apex_replica::protocol::v2::extension::exec::Submission;
+use apex_replica::protocol::ErrorMessage;
+use apex_replica::protocol::exec::Submission;
 use apex_replica::replica::client::ClientEvent;
 use apex_replica::text::Span;
 
@@ -463,11 +463,11 @@ fn wake_ready(cx: &mut Context<'_>) {
 fn unanswered(cx: &mut Context<'_>, purpose: Purpose) -> Error {
     Error::logged(match purpose {
         Purpose::Put(buffer, _) => format!(
-            "Put again: disconnected before apexd confirmed that {} was written",
+            "save again: disconnected before apexd confirmed that {} was written",
             cx.env.name(buffer)
         ),
         Purpose::Get(buffer) => format!(
-            "Get again: disconnected before {} was read",
+            "reload again: disconnected before {} was read",
             cx.env.name(buffer)
         ),
         // Nothing has changed, so a message is enough.

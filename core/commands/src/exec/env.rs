@@ -10,7 +10,7 @@ use apex_replica::model::buffer::{Buffer, View};
 use apex_replica::model::preset;
 use apex_replica::model::state::State;
 use apex_replica::model::term::Term;
-use apex_replica::protocol::v2::{ClientMessage, Takeover};
+use apex_replica::protocol::{ClientMessage, Takeover};
 use apex_replica::replica::authority::{Authority, Output};
 use apex_replica::replica::client::Client;
 use apex_replica::replica::feed::NOT_ARRIVED;
@@ -45,8 +45,6 @@ pub struct Env<'a> {
     pub views: Option<&'a BTreeMap<ViewId, View>>,
     /// Whether files are on another machine, so that only the daemon can check for them.
     pub is_remote: bool,
-    /// Whether extension requests reach the daemon. Front ends of the first release drop them.
-    pub has_extensions: bool,
     /// The width of the last column, in cells.
     pub last_column_width: u16,
     /// Whether text from a file's body needs the user's consent if it could do harm.
@@ -84,7 +82,6 @@ impl<'a> Env<'a> {
             last_window: None,
             views: None,
             is_remote: false,
-            has_extensions: true,
             last_column_width: u16::MAX,
             asks_first: false,
             cursors: None,

@@ -3,7 +3,7 @@
 use alloc::format;
 use alloc::string::{String, ToString};
 
-use apex_replica::protocol::v2::{ErrorCode, ErrorMessage, wording};
+use apex_replica::protocol::{ErrorCode, ErrorMessage, wording};
 use apex_replica::replica::node::NodeError;
 use apex_replica::replica::node::access::Denial;
 
@@ -57,7 +57,7 @@ impl Error {
     }
 
     pub(crate) fn read_only() -> Self {
-        Self::alert("terminal output is read-only; use Snarf to copy it")
+        Self::alert("terminal output is read-only; you can `Snarf` it")
     }
 
     /// Names the command in a message for the error window, which many commands share.

@@ -3,7 +3,7 @@
 use alloc::format;
 
 use apex_replica::ids::{Shard, ViewId};
-use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_replica::protocol::{ErrorCode, ErrorMessage};
 use apex_replica::replica::{buffers, windows};
 use apex_replica::text::Span;
 

@@ -1,10 +1,10 @@
 //! The requests that start a task.
 
+use crate::exec::SudoSave;
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use apex_replica::ids::{Version, ViewId};
-use apex_replica::protocol::v2::extension::sudo::SudoSave;
 use apex_replica::replica::undo::discarding::OwnEdits;
 use apex_replica::replica::windows::Placement;
 use apex_replica::text::Span;

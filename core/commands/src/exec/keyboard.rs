@@ -8,7 +8,7 @@
 use alloc::collections::BTreeSet;
 
 use apex_replica::ids::{Millis, RequestId};
-use apex_replica::protocol::v2::extension::cause::Cause;
+use apex_replica::protocol::cause::Cause;
 
 /// The shortest time without input that is not a part of typing.
 const PAUSE_MS: u64 = 1000;

@@ -7,7 +7,7 @@ mod directories;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use apex_replica::protocol::v2::extension::shell::{Convention, Origin, Reach};
+use apex_replica::protocol::shell::{Convention, Origin, Reach};
 use apex_replica::text::{Span, Text};
 
 use self::command_line::{CommandLine, HERE};

@@ -9,7 +9,7 @@ use apex_replica::ids::{BufferId, Version, ViewId};
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::BufferKind;
 use apex_replica::model::records::OUTPUT_TERMINAL;
-use apex_replica::protocol::v2::extension::shell::BUILD_WINDOW;
+use apex_replica::protocol::shell::BUILD_WINDOW;
 use apex_replica::replica::anchor::Revision;
 use apex_replica::replica::windows;
 use apex_replica::sort::{Gather, Sort};

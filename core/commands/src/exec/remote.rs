@@ -6,8 +6,10 @@ use alloc::vec::Vec;
 use apex_replica::ids::{RequestId, SERVER, Shard, ViewId};
 use apex_replica::log::SharedRecord;
 use apex_replica::model::entry::{AttachmentKind, MetaOp, Op};
-use apex_replica::protocol::v2::extension::exec::{Mode, Packet, Submission};
-use apex_replica::protocol::v2::extension::{Request, TypedRequest};
+use apex_replica::protocol::ClientMessage;
+use apex_replica::protocol::event::{Topic, TypedTopic};
+use apex_replica::protocol::exec::{Mode, Packet, Submission};
+use apex_replica::protocol::request::Request;
 use apex_replica::replica::client::ClientEvent;
 use apex_replica::text::Span;
 
@@ -33,11 +35,14 @@ impl Subscription {
             ClientEvent::Welcome | ClientEvent::Resumed if self.0.is_none() => {
                 let id = cx.next_request();
                 self.0 = Some(id);
-                cx.emit(Effect::Extension(id, Request::ServeCommands));
+                cx.emit(Effect::Send(ClientMessage::Request(
+                    id,
+                    Request::Subscribe(Topic::Commands),
+                )));
             }
             ClientEvent::Reply {
                 answer: Ok(answer), ..
-            } => match TypedRequest::serve_commands().decode(answer) {
+            } => match TypedTopic::commands().decode(answer) {
                 Ok(Packet::Run(id, submission)) => submit(cx, id, submission),
                 Ok(Packet::Cancel(id)) => withdraw(cx, id),
                 _ => {}

@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 
 use apex_replica::ids::{BufferId, Version, ViewId};
 use apex_replica::model::format::{ENCODING, EOL, Eol, EolCounts};
-use apex_replica::protocol::v2::extension::versions::Contents;
+use apex_replica::protocol::versions::Contents;
 use apex_replica::replica::anchor::Revision;
 use apex_replica::replica::node::Node;
 use apex_replica::replica::rewriting::{self, Rewrite};

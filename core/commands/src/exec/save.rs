@@ -2,6 +2,7 @@
 
 use alloc::string::String;
 
+use apex_replica::bytes::Bytes;
 use apex_replica::ids::{BufferId, Version};
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::SaveCause;
@@ -74,4 +75,17 @@ impl Save {
                 saved.cause == SaveCause::Load && Some(saved.digest) != self.digest
             })
     }
+}
+
+/// A save that needs the user's consent to go through `sudo`.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct SudoSave {
+    pub buffer: BufferId,
+    pub version: Version,
+    /// The absolute path that the user has agreed to.
+    pub path: String,
+    /// Writes even if the file has changed since it was read.
+    pub is_forced: bool,
+    /// Empty to try without one.
+    pub password: Bytes,
 }

@@ -4,15 +4,16 @@ use alloc::collections::VecDeque;
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
+use apex_replica::protocol::request::{FileRequest, Request, Save};
 use apex_replica::replica::buffers;
 use apex_replica::replica::windows;
 
 use apex_replica::ids::{Incarnation, Millis, RequestId, SessionId, ViewId, WindowId};
 use apex_replica::model::entry::{ApplyLimits, BufferKind, BufferOp};
 use apex_replica::model::state::State;
-use apex_replica::protocol::v2::extension::exec::{Mode, Report, Submission};
-use apex_replica::protocol::v2::extension::versions::Contents;
-use apex_replica::protocol::v2::{ClientMessage, ErrorCode, ErrorMessage};
+use apex_replica::protocol::exec::{Mode, Report, Submission};
+use apex_replica::protocol::versions::Contents;
+use apex_replica::protocol::{ClientMessage, ErrorCode, ErrorMessage};
 use apex_replica::replica::authority::{Authority, Genesis};
 use apex_replica::replica::client::ClientEvent;
 use apex_replica::replica::windows::Placement;
@@ -62,7 +63,10 @@ impl Session {
         let env = Env::daemon(&mut self.authority, &mut out, Millis::new(0));
         for effect in call(&mut self.engine, env) {
             match effect {
-                Effect::Send(ClientMessage::FilePut { request, .. }) => self.puts.push(request),
+                Effect::Send(ClientMessage::Request(
+                    request,
+                    Request::File(FileRequest::Save(Save { .. })),
+                )) => self.puts.push(request),
                 Effect::Job(job) => self.jobs.push_back(job),
                 Effect::Done { report, .. } => self.reports.push(report),
                 _ => {}

@@ -6,7 +6,7 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
-use apex_replica::protocol::v2::extension::versions::FileVersion;
+use apex_replica::protocol::versions::FileVersion;
 use apex_replica::replica::undo::Direction;
 use apex_replica::stored::history::UNDONE;
 

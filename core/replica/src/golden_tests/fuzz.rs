@@ -13,9 +13,8 @@ use crate::model::entry::{ApplyLimits, Entry, Op};
 use crate::model::proposal::Proposal;
 use crate::model::state::State;
 use crate::model::state::snapshot::SnapshotReader;
-use crate::protocol::v2::extension::ClientFrame;
-use crate::protocol::v2::{ClientMessage, ServerMessage, SessionName, Takeover, adapter};
 use crate::protocol::wire::{self, Frames, PreambleReader};
+use crate::protocol::{ClientMessage, ServerMessage, SessionName, Takeover, schema};
 use crate::replica::authority::{Authority, Genesis, Output};
 use crate::replica::client::{Client, ui_hello};
 use crate::replica::judge;
@@ -26,6 +25,7 @@ use crate::stored;
 const SEED: u64 = 0x5eed;
 /// Random damages of one value.
 const ROUND_COUNT: u64 = 60;
+const SAMPLE_COUNT: usize = 100;
 
 impl Dice {
     fn index(&mut self, count: usize) -> usize {
@@ -59,9 +59,22 @@ impl Dice {
 }
 
 /// Gives each stored value to `read` in many damaged forms. `head` bytes in front stay.
-fn damaged(file: File, head: usize, mut read: impl FnMut(&[u8])) {
+fn damaged(file: File, head: usize, read: impl FnMut(&[u8])) {
+    damage_each(file.all().into_iter().map(|(_, whole)| whole), head, read);
+}
+
+/// The same for invented values of a type that is only on the wire.
+fn damaged_samples<T: DeserializeOwned>(
+    encode: fn(&T) -> Vec<u8>,
+    head: usize,
+    read: impl FnMut(&[u8]),
+) {
+    damage_each(schema::samples(SAMPLE_COUNT).iter().map(encode), head, read);
+}
+
+fn damage_each(all: impl Iterator<Item = Vec<u8>>, head: usize, mut read: impl FnMut(&[u8])) {
     let mut dice = Dice(SEED);
-    for (_, whole) in file.all() {
+    for whole in all {
         let head = head.min(whole.len());
         for len in 0..=whole.len() {
             read(&whole[..len]);
@@ -208,12 +221,12 @@ fn pair() -> (Authority, Client) {
 
 fn say(authority: &mut Authority, message: ClientMessage, out: &mut Vec<Output>) {
     let from = (ConnectionId::new(1), Secret(uuid::Uuid::from_u128(3)));
-    match adapter::decode(ClientFrame::Message(message)) {
-        Err(message) => authority.replicate(Millis::new(1), from, message, out),
-        Ok((_, request)) => {
+    match message {
+        ClientMessage::Request(_, request) => {
             let client = authority.attachment_of(from.0).unwrap_or(SERVER);
             drop(authority.check_request(client, &request));
         }
+        message => authority.replicate(Millis::new(1), from, message, out),
     }
 }
 
@@ -221,7 +234,7 @@ fn say(authority: &mut Authority, message: ClientMessage, out: &mut Vec<Output>)
 fn damaged_messages_of_a_client_end_nothing() {
     let (mut authority, _) = pair();
     let mut taken = 0;
-    damaged(golden!("client_messages.txt"), 6, |bytes| {
+    damaged_samples(wire::encode_client, 6, |bytes| {
         if let Ok(Some(message)) = Frames::new(bytes.to_vec()).next_client() {
             taken += 1;
             say(&mut authority, message, &mut Vec::new());
@@ -237,7 +250,7 @@ fn damaged_messages_of_a_client_end_nothing() {
 fn damaged_messages_of_the_daemon_end_nothing() {
     let (_, mut client) = pair();
     let mut taken = 0;
-    damaged(golden!("server_messages.txt"), 6, |bytes| {
+    damaged_samples(wire::encode_server, 6, |bytes| {
         if let Ok(Some(message)) = Frames::new(bytes.to_vec()).next_server() {
             taken += 1;
             client.receive(message, &mut Vec::new());
@@ -253,7 +266,7 @@ fn damaged_messages_of_the_daemon_end_nothing() {
 fn damaged_proposals_are_decided_whole() {
     let mut taken = 0;
     let (authority, _) = pair();
-    damaged(golden!("proposals.txt"), 0, |bytes| {
+    damaged_samples(Codec::<Proposal>::PLAIN.encode, 0, |bytes| {
         if let Ok(proposal) = postcard::from_bytes::<Proposal>(bytes) {
             taken += 1;
             let mut node: Node = authority.node().clone();
@@ -268,20 +281,24 @@ fn damaged_proposals_are_decided_whole() {
 
 #[test]
 fn damaged_preambles_are_refused_or_waited_for() {
-    damaged(golden!("preambles.txt"), 0, |bytes| {
-        let mut reader = PreambleReader::default();
-        let whole = reader.push(bytes);
-        let mut reader = PreambleReader::default();
-        let pieces = bytes.chunks(3).try_fold(None, |found, piece| match found {
-            Some(found) => Ok(Some(found)),
-            None => reader.push(piece),
-        });
-        let found = |found: &Option<wire::Found>| found.as_ref().map(|found| found.0.clone());
-        assert_eq!(
-            whole.as_ref().ok().map(found),
-            pieces.as_ref().ok().map(found)
-        );
-    });
+    damage_each(
+        core::iter::once(wire::Preamble::new("apex").encode()),
+        0,
+        |bytes| {
+            let mut reader = PreambleReader::default();
+            let whole = reader.push(bytes);
+            let mut reader = PreambleReader::default();
+            let pieces = bytes.chunks(3).try_fold(None, |found, piece| match found {
+                Some(found) => Ok(Some(found)),
+                None => reader.push(piece),
+            });
+            let found = |found: &Option<wire::Found>| found.as_ref().map(|found| found.0.clone());
+            assert_eq!(
+                whole.as_ref().ok().map(found),
+                pieces.as_ref().ok().map(found)
+            );
+        },
+    );
 }
 
 #[test]

@@ -180,10 +180,8 @@ impl<S: Source> Exported<S> {
             return Err(ExportError::Foreign);
         }
         let end = hashed_len(&source, name)?;
-        let mut numbers = front[magic.len()..].chunks_exact(4).map(|number| {
-            let number = number.first_chunk().copied().unwrap_or_default();
-            u32::from_le_bytes(number)
-        });
+        let (numbers, _) = front[magic.len()..].as_chunks();
+        let mut numbers = numbers.iter().copied().map(u32::from_le_bytes);
         let mut number = || numbers.next().ok_or(ExportError::Damaged);
         match (number()?, number()?) {
             (FORMAT, APPLY_VERSION_MIN..=APPLY_VERSION) => {}

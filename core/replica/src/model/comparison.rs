@@ -62,7 +62,7 @@ pub enum Mode {
 }
 
 /// A request to the layout's leader to open or replace a comparison.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Comparing {
     pub description: Description,
     /// The texts, before and after.
@@ -147,24 +147,6 @@ impl Comparison {
             windows: [before, after].map(WindowId::new),
             ui: AttachmentId::new(ui),
             serial,
-            mode: Mode::decode(mode)?,
-        })
-    }
-}
-
-impl Comparing {
-    pub(crate) fn encode(&self) -> String {
-        let [before, after] = self.buffers.map(BufferId::raw);
-        self.description
-            .encode([before, after, self.ui.raw(), self.mode as u64])
-    }
-
-    pub(crate) fn decode(text: &str) -> Option<Self> {
-        let (description, [before, after, ui, mode]) = Description::decode(text)?;
-        Some(Self {
-            description,
-            buffers: [before, after].map(BufferId::new),
-            ui: AttachmentId::new(ui),
             mode: Mode::decode(mode)?,
         })
     }

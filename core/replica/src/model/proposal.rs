@@ -3,6 +3,7 @@
 //! An edit names the version that it was computed on, and is rebased over later edits. Follow-up
 //! work (put, open, look) is requested from the daemon after the edits have been applied.
 
+use alloc::boxed::Box;
 use alloc::string::{String, ToString};
 use alloc::vec;
 use alloc::vec::Vec;
@@ -10,9 +11,12 @@ use alloc::vec::Vec;
 use serde::{Deserialize, Deserializer, Serialize};
 
 use crate::ids::{
-    AttachmentId, BufferId, ColumnId, GroupId, ProposalId, Version, ViewId, WindowId,
+    AttachmentId, BufferId, ColumnId, GroupId, ProposalId, TermId, Version, ViewId, WindowId,
 };
+use crate::model::comparison::{Comparing, Mode};
 use crate::model::entry::{Annotation, Origin, Saved};
+use crate::model::panel::{DockOrder, Docking};
+use crate::model::records::Setting;
 use crate::text::Span;
 use crate::text::edit::Splice;
 
@@ -132,6 +136,8 @@ pub enum Change {
         /// A line number, `#n` or nothing.
         address: String,
     },
+    /// Like `Open`, beside the panel, console or terminal that has the keyboard, which keeps it.
+    OpenBeside { path: String, address: String },
     /// Saves a buffer, unless others have edited it since `version`.
     Put {
         /// The buffer to save.
@@ -179,6 +185,33 @@ pub enum Change {
         /// The group to redo.
         group: GroupId,
     },
+    /// Follows an edit of this buffer, and puts it into an undo group of its author.
+    JoinGroup(BufferId, Joining),
+    /// Docks a scratch buffer, which an earlier change of the same proposal may create.
+    Dock(TopRow, DockOrder),
+    /// Opens the console whose field the order names.
+    OpenConsole(TopRow, DockOrder),
+    /// From the daemon: sets or removes a buffer's setting.
+    Set(BufferId, Setting),
+    /// From the daemon: deletes a buffer unless it is shown or modified. Propose it alone.
+    Unload(BufferId),
+    /// From the daemon: opens a comparison. Propose it alone.
+    Compare(TopRow, Box<Comparing>),
+    /// From the daemon: closes a UI's comparison of this name, or for `SERVER` all of them.
+    EndComparison(TopRow, AttachmentId, String),
+    /// From the daemon: gives a terminal a window, without moving the focus.
+    AddTerminal(TopRow, TermId),
+}
+
+/// The buffer of the top row. A change to the layout names it to go to that buffer's leader.
+pub type TopRow = BufferId;
+
+/// The place of a proposed edit among its author's earlier ones.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Joining {
+    pub(crate) group: GroupId,
+    /// Whether it continues its author's text, and so stays before other insertions there.
+    pub(crate) is_continued: bool,
 }
 
 /// The base of a change that was computed on a version that is not in the log. The leader refuses
@@ -209,16 +242,55 @@ impl Change {
             | Self::Saved { buffer, .. }
             | Self::Name { buffer, .. }
             | Self::Undo { buffer, .. }
-            | Self::Redo { buffer, .. } => Some(*buffer),
+            | Self::Redo { buffer, .. }
+            | Self::JoinGroup(buffer, _)
+            | Self::Dock(buffer, _)
+            | Self::OpenConsole(buffer, _)
+            | Self::Set(buffer, _)
+            | Self::Unload(buffer)
+            | Self::Compare(buffer, _)
+            | Self::EndComparison(buffer, ..)
+            | Self::AddTerminal(buffer, _) => Some(*buffer),
             Self::Select { .. }
             | Self::Show { .. }
             | Self::Board { .. }
             | Self::Append { .. }
             | Self::TagSegment { .. }
             | Self::Open { .. }
+            | Self::OpenBeside { .. }
             | Self::Close(_)
             | Self::Look { .. } => None,
         }
+    }
+
+    /// Returns the panel or console that it docks.
+    #[must_use]
+    pub fn docking(&self) -> Option<Docking<'_>> {
+        match self {
+            Self::Dock(_, order) | Self::OpenConsole(_, order) => order.docking(),
+            _ => None,
+        }
+    }
+
+    /// Returns whether it opens a panel or a comparison that takes the keyboard.
+    #[must_use]
+    pub fn takes_focus(&self) -> bool {
+        match self {
+            Self::Compare(_, comparing) => comparing.mode == Mode::Focus,
+            _ => self.docking().is_some_and(|it| it.takes_focus),
+        }
+    }
+
+    /// Returns whether only the daemon may propose it.
+    pub(crate) const fn is_daemons(&self) -> bool {
+        matches!(
+            self,
+            Self::Set(..)
+                | Self::Unload(_)
+                | Self::Compare(..)
+                | Self::EndComparison(..)
+                | Self::AddTerminal(..)
+        )
     }
 
     /// Returns whether it is carried out outside the logs, after the edits have been applied.
@@ -226,7 +298,11 @@ impl Change {
     pub(crate) const fn is_follow_up(&self) -> bool {
         matches!(
             self,
-            Self::Put { .. } | Self::GetIfClean(_) | Self::Open { .. } | Self::Look { .. }
+            Self::Put { .. }
+                | Self::GetIfClean(_)
+                | Self::Open { .. }
+                | Self::OpenBeside { .. }
+                | Self::Look { .. }
         )
     }
 }

@@ -188,7 +188,7 @@ registry! {
     /// The name of the file's encoding. Absent for UTF-8.
     ENCODING: Record<str> = "encoding", Buffer, User, Permanent, undoable;
     /// `crlf` if most lines end that way. Absent for LF.
-    EOL: Record<str> = "eol", Buffer, User, Permanent, undoable, optional;
+    EOL: Record<str> = "eol", Buffer, User, Permanent, undoable;
     /// The cursor and the folds of a recent file, in format 1, by its path. They are
     /// stored in the top row's buffer.
     FILE_PLACE: Family<PathDigest, Place> = "file-place.1.*", Buffer, Leader, Permanent;
@@ -215,7 +215,7 @@ registry! {
     /// The base version of the last merge that the text contains.
     MERGE: Record<Version> = "merge", Buffer, Daemon, Permanent, undoable;
     /// The base version of the last merge since the file was saved or reloaded, even if undone.
-    LATEST_MERGE: Record<Version> = "merge.latest", Buffer, Daemon, Permanent, optional;
+    LATEST_MERGE: Record<Version> = "merge.latest", Buffer, Daemon, Permanent;
     /// The canonical path at the time of opening, if the buffer's name differs from it.
     OPENED_PATH: Record<str> = "opened.path", Buffer, Daemon, Permanent;
     /// Exists if the buffer was loaded without a window, so that it is released after a crash.
@@ -260,7 +260,7 @@ registry! {
     BLANK_CONTENT: Record<Version> = "undo-blank", Buffer, Leader, Permanent;
 
     /// Why the user could not write the file when it was last read or saved.
-    UNWRITABLE: Record<Unwritable> = "unwritable", Buffer, Daemon, Permanent, optional;
+    UNWRITABLE: Record<Unwritable> = "unwritable", Buffer, Daemon, Permanent;
     /// Makes the window a side of a comparison.
     COMPARISON: Record<Comparison> = "comparison", Window, Leader, Permanent;
     /// The same if a side is private. Viewers do not get it.

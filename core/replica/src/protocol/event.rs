@@ -1,15 +1,19 @@
-//! What the daemon sends to its subscribers. [`super::v2::adapter`] encodes events as replies.
+//! What the daemon sends to its subscribers. Events travel as replies.
 
-use super::v2::ErrorMessage;
-use super::v2::extension::exec::{Report, Submission};
-use super::v2::extension::terminal::Activity;
-use super::v2::extension::typed::AnswerCodec;
+use serde::{Deserialize, Serialize};
+
+use super::channel::ToUi;
+use super::exec::{Packet, Report, Submission};
+use super::request::TypedCommandRequest;
+use super::terminal::Activity;
+use super::typed::{NoReply, Piece, Streamed, answer_types};
+use super::{Answer, ErrorMessage};
 use crate::bytes::Bytes;
 use crate::ids::{BufferId, TermId, Version, WindowId};
 use crate::model::registry::{Registry, RegistryEntry};
 
 /// A stream of events. A subscription lasts until its connection closes, unless noted here.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Topic {
     /// The list of sessions, then each change to it. It needs no `Hello`.
     Sessions,
@@ -26,20 +30,27 @@ pub enum Topic {
     Commands,
     /// The overlays and decorations of tools, for a UI.
     ToolChannel,
-    /// Saves that wait for a tool to edit the buffer first.
+    /// The commands that are running in terminals, then all further activity.
+    Terminals,
+    /// Saves that wait for a hosted tool to edit the buffer first.
+    #[serde(skip)]
     Saves {
         /// Tools with a lower number go first.
         order: u32,
         /// How long a save waits for this tool.
         deadline_ms: u64,
     },
-    /// The commands that are running in terminals, then all further activity.
-    Terminals,
 }
 
-impl Topic {
-    /// The answers to [`Self::Saves`], which have the fields of [`Event::SavePending`].
-    pub const SAVES_CODEC: AnswerCodec<(u64, BufferId, Version)> = AnswerCodec::new();
+answer_types! {
+    Topic => TypedTopic;
+    sessions: Sessions -> Streamed;
+    file_error: FileError { buffer: BufferId, includes_past: bool } -> NoReply;
+    window_input: WindowInput(window: WindowId) -> Option<Piece>;
+    commands: Commands -> Packet;
+    tool_channel: ToolChannel -> ToUi;
+    terminals: Terminals -> (TermId, Activity);
+    saves: Saves { order: u32, deadline_ms: u64 } -> (u64, BufferId, Version);
 }
 
 /// An event.
@@ -59,10 +70,40 @@ pub enum Event {
     CancelCommand(u64),
     /// To the script that ran a command: its result.
     CommandFinished(Report),
-    /// An encoded [`super::v2::extension::channel::ToUi`].
+    /// An encoded [`super::channel::ToUi`].
     FromTool(Bytes),
     /// The save with this id waits for the tool.
     SavePending(u64, BufferId, Version),
     /// Something happened in a terminal that its log does not record.
     Terminal(TermId, Activity),
+}
+
+impl Event {
+    /// Returns the reply that carries it.
+    ///
+    /// # Errors
+    /// The event is a failure, which travels as an error reply.
+    pub fn into_answer(self) -> Result<Answer, ErrorMessage> {
+        let is_last = false;
+        match self {
+            Self::Sessions(registry) => Ok(Answer::Registry(registry)),
+            Self::SessionChanged(entry) => Ok(Answer::Registered(entry)),
+            Self::FileFailed(error) => Err(error),
+            Self::WindowInput(bytes) => {
+                TypedTopic::window_input().encode(&Some(Piece { bytes, is_last }))
+            }
+            Self::FromTool(bytes) => Ok(Answer::Piece { bytes, is_last }),
+            Self::RunCommand(id, submission) => {
+                TypedTopic::commands().encode(&Packet::Run(id, submission))
+            }
+            Self::CancelCommand(id) => TypedTopic::commands().encode(&Packet::Cancel(id)),
+            Self::CommandFinished(report) => {
+                TypedCommandRequest::run().encode(&Packet::Finished(report))
+            }
+            Self::SavePending(id, buffer, version) => {
+                TypedTopic::saves().encode(&(id, buffer, version))
+            }
+            Self::Terminal(term, activity) => TypedTopic::terminals().encode(&(term, activity)),
+        }
+    }
 }

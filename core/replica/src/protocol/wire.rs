@@ -1,8 +1,6 @@
 //! The bytes of messages: a first frame that never changes, then length-prefixed frames.
 //!
-//! A frame is `length: u32 LE` (of what follows), `kind: u16 LE`, and a postcard payload. A kind
-//! with [`MUST_UNDERSTAND`] set is refused by who does not know it; another unknown kind is
-//! skipped. Kinds are never reused; payload enums only grow at the end.
+//! A frame is `length: u32 LE` (of what follows), `kind: u16 LE`, and a postcard payload.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -14,33 +12,23 @@ use serde::de::DeserializeOwned;
 
 use crate::limits;
 use crate::model::entry::APPLY_VERSION;
-use crate::protocol::features::Features;
-use crate::protocol::v2::extension::{ClientFrame, Request};
-use crate::protocol::v2::{ClientMessage, ServerMessage};
+use crate::protocol::{ClientMessage, ServerMessage};
 use crate::stored::InvalidEntry;
 
 /// What every stream begins with; chosen so that no text or shell noise contains it.
 pub const MAGIC: [u8; 8] = *b"\x00apex\x0e\r\n";
-/// Lowest protocol version spoken here. Version 1 had another chain hash.
-pub(crate) const PROTOCOL_MIN: u16 = 2;
-/// Highest protocol version spoken here.
-pub const PROTOCOL_MAX: u16 = 2;
-/// Set in the kind of a frame that must not be skipped.
-pub(crate) const MUST_UNDERSTAND: u16 = 0x8000;
+/// The number of the protocol, which both sides must have. It rises with any change to a message,
+/// and a test notices if it does not.
+pub const PROTOCOL: u16 = 3;
 /// Most bytes of noise (a shell's start-up output) before the magic.
 pub const NOISE_LEN_MAX: usize = 64 << 10;
 
 /// Kind of a frame with a [`ClientMessage`].
-const KIND_CLIENT: u16 = MUST_UNDERSTAND | 1;
-/// Kind of a frame with a [`ServerMessage`]. Without [`MUST_UNDERSTAND`], as with those of clients,
-/// it has one that a peer may skip which does not know its variant.
-const KIND_SERVER: u16 = MUST_UNDERSTAND | 2;
-/// Kind of a frame with a request id and a [`Request`]. Older daemons skip it.
-const KIND_EXTENSION: u16 = 3;
-/// Kind of a frame with the names of the sender's [`Features`]. Older peers skip it.
-const KIND_FEATURES: u16 = 4;
+const KIND_CLIENT: u16 = 0x8001;
+/// Kind of a frame with a [`ServerMessage`].
+const KIND_SERVER: u16 = 0x8002;
 /// Kind of a frame whose payload is whole frames of other kinds, compressed with DEFLATE.
-const KIND_COMPRESSED: u16 = MUST_UNDERSTAND | 5;
+const KIND_COMPRESSED: u16 = 0x8005;
 /// The fastest level, which keeps up with a local network.
 const COMPRESSION_LEVEL: u8 = 1;
 /// The fewest bytes that are worth compressing. Keys and their echoes are shorter.
@@ -50,15 +38,13 @@ const SNAPSHOT_VARIANT: u32 = 1;
 /// Bytes of a frame's length and kind.
 const HEADER_LEN: usize = 6;
 
-/// The first frame in each direction: magic, `min: u16`, `max: u16`, `apply: u32`, a build string
-/// of at most 255 bytes with its length before it. All numbers are little-endian. Since version 1,
-/// for ever.
+/// The first frame in each direction: magic, `protocol: u16` twice, `apply: u32`, and a build
+/// string of at most 255 bytes with its length before it. All numbers are little-endian. This never
+/// changes, so that any two releases can tell which of them is newer.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Preamble {
-    /// Lowest protocol version that the sender speaks.
-    pub protocol_min: u16,
-    /// Highest protocol version that the sender speaks.
-    pub protocol_max: u16,
+    /// The sender's [`PROTOCOL`].
+    pub protocol: u16,
     /// The sender's version of `apply`.
     pub apply_version: u32,
     /// The sender's build, for people.
@@ -70,8 +56,7 @@ impl Preamble {
     #[must_use]
     pub fn new(build: &str) -> Self {
         Self {
-            protocol_min: PROTOCOL_MIN,
-            protocol_max: PROTOCOL_MAX,
+            protocol: PROTOCOL,
             apply_version: APPLY_VERSION,
             build: build.into(),
         }
@@ -82,23 +67,30 @@ impl Preamble {
     pub fn encode(&self) -> Vec<u8> {
         let build = &self.build.as_bytes()[..self.build.len().min(255)];
         let mut bytes = MAGIC.to_vec();
-        bytes.extend(self.protocol_min.to_le_bytes());
-        bytes.extend(self.protocol_max.to_le_bytes());
+        bytes.extend(self.protocol.to_le_bytes());
+        bytes.extend(self.protocol.to_le_bytes());
         bytes.extend(self.apply_version.to_le_bytes());
         bytes.push(u8::try_from(build.len()).unwrap_or(u8::MAX));
         bytes.extend(build);
         bytes
     }
 
+    /// Returns whether it is of an earlier release than `other`, which it cannot work with.
+    #[must_use]
+    pub fn is_older_than(&self, other: &Self) -> bool {
+        self.version() < other.version()
+    }
+
+    const fn version(&self) -> (u16, u32) {
+        (self.protocol, self.apply_version)
+    }
+
     /// Checks that `self` and a peer can work together.
     ///
     /// # Errors
-    /// The two speak no common version, or compute states differently.
+    /// The two speak different protocols, or compute states differently.
     pub fn check(&self, peer: &Self) -> Result<(), WireError> {
-        let is_common = self.protocol_min <= peer.protocol_max
-            && peer.protocol_min <= self.protocol_max
-            && self.apply_version == peer.apply_version;
-        if is_common {
+        if self.version() == peer.version() {
             return Ok(());
         }
         Err(WireError::Version {
@@ -112,8 +104,8 @@ impl fmt::Display for Preamble {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(
             f,
-            "{} (protocol {} to {}, apply {})",
-            self.build, self.protocol_min, self.protocol_max, self.apply_version
+            "{} (protocol {}, apply {})",
+            self.build, self.protocol, self.apply_version
         )
     }
 }
@@ -141,7 +133,7 @@ pub enum WireError {
         max = limits::FRAME_LEN_MAX
     )]
     Length(u64),
-    /// A kind that must be understood and is not.
+    /// A kind of frame that has no place here.
     #[error("received a frame of unknown kind {0:#06x}")]
     Kind(u16),
     /// A payload that is no message, or has bytes behind it.
@@ -184,15 +176,14 @@ impl PreambleReader {
             return Ok(None);
         };
         let fields = &self.bytes[start + MAGIC.len()..];
-        let [min0, min1, max0, max1, a0, a1, a2, a3, len, rest @ ..] = fields else {
+        let [_, _, p0, p1, a0, a1, a2, a3, len, rest @ ..] = fields else {
             return Ok(None);
         };
         let Some((build, behind)) = rest.split_at_checked(usize::from(*len)) else {
             return Ok(None);
         };
         let preamble = Preamble {
-            protocol_min: u16::from_le_bytes([*min0, *min1]),
-            protocol_max: u16::from_le_bytes([*max0, *max1]),
+            protocol: u16::from_le_bytes([*p0, *p1]),
             apply_version: u32::from_le_bytes([*a0, *a1, *a2, *a3]),
             build: String::from_utf8_lossy(build).into_owned(),
         };
@@ -216,31 +207,10 @@ pub fn encode_client(message: &ClientMessage) -> Vec<u8> {
     frame(KIND_CLIENT, message)
 }
 
-/// Returns the whole frame of a client's message or extension request.
-#[must_use]
-pub fn encode_client_frame(sent: &ClientFrame) -> Vec<u8> {
-    match sent {
-        ClientFrame::Message(message) => encode_client(message),
-        ClientFrame::Extension(id, request) => frame(KIND_EXTENSION, &(id, request)),
-    }
-}
-
-/// Returns the frame that announces features. Send it directly after the preamble.
-#[must_use]
-pub fn encode_features(features: Features) -> Vec<u8> {
-    frame(KIND_FEATURES, &features.encode())
-}
-
 /// Returns the whole frame of the daemon's message.
 #[must_use]
 pub fn encode_server(message: &ServerMessage) -> Vec<u8> {
-    let may_be_skipped = matches!(message, ServerMessage::Copied { .. });
-    let kind = if may_be_skipped {
-        KIND_SERVER & !MUST_UNDERSTAND
-    } else {
-        KIND_SERVER
-    };
-    frame(kind, message)
+    frame(KIND_SERVER, message)
 }
 
 /// Appends the whole frame of a piece of a snapshot: `write` appends its `len` bytes where they
@@ -287,20 +257,14 @@ fn compressed_frame(frames: &[u8]) -> Vec<u8> {
     .concat()
 }
 
-fn frame<T: Serialize>(kind: u16, message: &T) -> Vec<u8> {
+pub(super) fn frame<T: Serialize>(kind: u16, message: &T) -> Vec<u8> {
     let mut bytes = alloc::vec![0; HEADER_LEN];
     bytes[4..].copy_from_slice(&kind.to_le_bytes());
-    let mut bytes = postcard::serialize_with_flavor(message, bytes).expect("a message always encodes");
+    let mut bytes =
+        postcard::serialize_with_flavor(message, bytes).expect("a message always encodes");
     let len = u32::try_from(bytes.len() - 4).expect("messages are bounded");
     bytes[..4].copy_from_slice(&len.to_le_bytes());
     bytes
-}
-
-fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, WireError> {
-    match postcard::take_from_bytes(bytes) {
-        Ok((value, [])) => Ok(value),
-        _ => Err(WireError::Payload),
-    }
 }
 
 /// Cuts a stream into frames. After an error the stream is of no further use.
@@ -312,7 +276,6 @@ pub struct Frames {
     inflated: Vec<u8>,
     inflated_start: usize,
     inflated_len: Option<u64>,
-    announced: Option<Features>,
 }
 
 impl Frames {
@@ -325,7 +288,6 @@ impl Frames {
             inflated: Vec::new(),
             inflated_start: 0,
             inflated_len: None,
-            announced: None,
         }
     }
 
@@ -346,24 +308,7 @@ impl Frames {
     /// # Errors
     /// The bytes are no such message.
     pub fn next_client(&mut self) -> Result<Option<ClientMessage>, WireError> {
-        self.next(|kind, payload| decode_kind(KIND_CLIENT, kind, payload))
-    }
-
-    /// Returns a client's next message or extension request, if all of it has arrived.
-    ///
-    /// # Errors
-    /// The bytes are not a valid frame from a client.
-    pub fn next_client_frame(&mut self) -> Result<Option<ClientFrame>, WireError> {
-        self.next(|kind, payload| {
-            if kind != KIND_EXTENSION {
-                return Ok(decode_kind(KIND_CLIENT, kind, payload)?.map(ClientFrame::Message));
-            }
-            Ok(postcard::take_from_bytes(payload)
-                .ok()
-                .map(|(id, request)| {
-                    ClientFrame::Extension(id, decode(request).unwrap_or(Request::Unknown))
-                }))
-        })
+        self.next(KIND_CLIENT)
     }
 
     /// Returns the next message of the daemon, if all of it is there.
@@ -371,13 +316,7 @@ impl Frames {
     /// # Errors
     /// The bytes are no such message.
     pub fn next_server(&mut self) -> Result<Option<ServerMessage>, WireError> {
-        self.next(|kind, payload| decode_kind(KIND_SERVER, kind, payload))
-    }
-
-    /// Returns the features that the peer announced among the frames read so far.
-    #[must_use]
-    pub const fn announced(&self) -> Option<Features> {
-        self.announced
+        self.next(KIND_SERVER)
     }
 
     /// Returns the total length of the contents of compressed frames, once there is one.
@@ -386,23 +325,8 @@ impl Frames {
         self.inflated_len
     }
 
-    /// Returns the daemon's features, if their frame has arrived.
-    ///
-    /// # Errors
-    /// Another frame came first.
-    pub fn next_features(&mut self) -> Result<Option<Features>, WireError> {
-        self.next(|kind, _| match kind {
-            KIND_FEATURES => Ok(Some(())),
-            _ => Err(WireError::Kind(kind)),
-        })?;
-        Ok(self.announced)
-    }
-
-    /// Returns the first complete frame that `decode` does not skip.
-    fn next<T>(
-        &mut self,
-        decode: impl Fn(u16, &[u8]) -> Result<Option<T>, WireError>,
-    ) -> Result<Option<T>, WireError> {
+    /// Returns the message in the next complete frame, which must be of the `wanted` kind.
+    fn next<T: DeserializeOwned>(&mut self, wanted: u16) -> Result<Option<T>, WireError> {
         loop {
             let is_inflated = self.inflated_start < self.inflated.len();
             let (kind, payload) = if is_inflated {
@@ -419,13 +343,12 @@ impl Frames {
                 *self.inflated_len.get_or_insert(0) += self.inflated.len() as u64;
                 continue;
             }
-            if kind == KIND_FEATURES {
-                let names = postcard::from_bytes(payload).unwrap_or_default();
-                self.announced = Some(Features::decode(names));
+            if kind != wanted {
+                return Err(WireError::Kind(kind));
             }
-            if let Some(message) = decode(kind, payload)? {
-                return Ok(Some(message));
-            }
+            return postcard::from_bytes_exact(payload)
+                .map(Some)
+                .or(Err(WireError::Payload));
         }
     }
 }
@@ -452,29 +375,12 @@ fn take_frame<'a>(
     Ok(Some((kind, &rest[HEADER_LEN..whole])))
 }
 
-/// Decodes a frame of the `wanted` kind. Returns `None` for a frame that may be skipped.
-fn decode_kind<T: DeserializeOwned>(
-    wanted: u16,
-    kind: u16,
-    payload: &[u8],
-) -> Result<Option<T>, WireError> {
-    if kind == wanted {
-        decode(payload).map(Some)
-    } else if kind == wanted & !MUST_UNDERSTAND {
-        Ok(decode(payload).ok())
-    } else if kind & MUST_UNDERSTAND == 0 {
-        Ok(None)
-    } else {
-        Err(WireError::Kind(kind))
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
 
     use crate::bytes::Bytes;
-    use crate::ids::{RequestId, Shard, TermId};
+    use crate::ids::Shard;
     use alloc::vec;
 
     #[test]
@@ -515,25 +421,6 @@ mod tests {
     }
 
     #[test]
-    fn a_future_extension_keeps_its_id_and_a_released_reader_skips_it() {
-        let ping = ClientMessage::Ping(1);
-        let mut bytes = vec![5, 0, 0, 0, 3, 0, 7, 127, 42];
-        bytes.extend(encode_client(&ping));
-        assert_eq!(
-            Frames::new(bytes.clone()).next_client(),
-            Ok(Some(ping.clone()))
-        );
-        let mut frames = Frames::new(bytes);
-        let unknown = ClientFrame::Extension(RequestId::new(7), Request::Unknown);
-        assert_eq!(encode_client_frame(&unknown), [4, 0, 0, 0, 3, 0, 7, 0]);
-        assert_eq!(frames.next_client_frame(), Ok(Some(unknown)));
-        assert_eq!(
-            frames.next_client_frame(),
-            Ok(Some(ClientFrame::Message(ping)))
-        );
-    }
-
-    #[test]
     fn a_preamble_is_found_past_noise_byte_by_byte() {
         let preamble = Preamble::new("apex 0.1.0");
         let mut stream = b"Last login: \xFF\r\n\x00ape".to_vec();
@@ -568,27 +455,26 @@ mod tests {
     #[test]
     fn the_first_frame_never_changes() {
         let bytes = Preamble {
-            protocol_min: 1,
-            protocol_max: 2,
+            protocol: 2,
             apply_version: 3,
             build: "b".into(),
         };
         assert_eq!(
             bytes.encode(),
-            b"\x00apex\x0e\r\n\x01\x00\x02\x00\x03\x00\x00\x00\x01b"
+            b"\x00apex\x0e\r\n\x02\x00\x02\x00\x03\x00\x00\x00\x01b"
         );
     }
 
     #[test]
-    fn versions_without_overlap_are_refused_by_name() {
+    fn other_versions_are_refused_by_name() {
         let ours = Preamble::new("ours");
         let mut theirs = Preamble {
-            protocol_min: PROTOCOL_MAX + 1,
-            protocol_max: PROTOCOL_MAX + 2,
+            protocol: PROTOCOL + 1,
             ..Preamble::new("theirs")
         };
         let error = ours.check(&theirs).unwrap_err();
         assert!(alloc::format!("{error}").contains("theirs"));
+        assert!(ours.is_older_than(&theirs) && !theirs.is_older_than(&ours));
         theirs = Preamble {
             apply_version: 99,
             ..Preamble::new("theirs")
@@ -602,7 +488,6 @@ mod tests {
         let first = ClientMessage::CreateShard(Shard::Layout);
         let second = ClientMessage::Ping(7);
         let mut stream = encode_client(&first);
-        stream.extend([3, 0, 0, 0, 9, 0, 1]);
         stream.extend(encode_client(&second));
         for piece in 1..stream.len() {
             let mut frames = Frames::default();
@@ -615,21 +500,6 @@ mod tests {
             }
             assert_eq!(got, [first.clone(), second.clone()]);
         }
-    }
-
-    #[test]
-    fn what_may_be_skipped_is_understood_or_skipped() {
-        let copied = ServerMessage::Copied {
-            term: TermId::new(1),
-            text: "x".into(),
-        };
-        let mut stream = encode_server(&copied);
-        // A variant that is not known yet.
-        stream.extend([3, 0, 0, 0, 2, 0, 99]);
-        stream.extend(encode_server(&ServerMessage::Pong(7)));
-        let mut frames = Frames::new(stream);
-        assert_eq!(frames.next_server(), Ok(Some(copied)));
-        assert_eq!(frames.next_server(), Ok(Some(ServerMessage::Pong(7))));
     }
 
     #[test]

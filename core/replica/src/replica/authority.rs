@@ -77,9 +77,7 @@ use crate::log::{LogError, SharedRecord};
 use crate::model::entry::{ApplyLimits, MetaOp, Op, Origin};
 use crate::model::mru::MruMap;
 use crate::model::proposal::{Atomicity, Change, Outcome, Proposal, Refusal};
-use crate::protocol::features::Features;
-use crate::protocol::v2::change::check_support;
-use crate::protocol::v2::{ClientMessage, ErrorCode, ErrorMessage, ServerMessage};
+use crate::protocol::{ClientMessage, ErrorCode, ErrorMessage, ServerMessage};
 use crate::sort::Sort;
 use crate::stored;
 
@@ -235,19 +233,7 @@ impl Authority {
 
 /// Messages and time.
 impl Authority {
-    /// Records a connection's features before its `Hello`. By default it has those of this build.
-    pub fn set_features(&mut self, connection: ConnectionId, features: Features) {
-        self.attachments.set_features(connection, features);
-    }
-
-    /// Returns a connection's features.
-    #[must_use]
-    pub fn features(&self, connection: ConnectionId) -> Features {
-        self.attachments.features(connection)
-    }
-
-    /// Handles a replication message: one that [`crate::protocol::v2::adapter::decode`] does not
-    /// turn into a request. `secret` is a new random value, which a `Hello` uses.
+    /// Handles any message but a `Request`. `secret` is a new random value, which a `Hello` uses.
     pub fn replicate(
         &mut self,
         now: Millis,
@@ -551,11 +537,6 @@ impl Authority {
             for (route, part) in router.route(part) {
                 match route {
                     Route::Leader(leader, connection) => {
-                        let features = self.attachments.features(connection);
-                        if let Err(refusal) = check_support(part.proposal(), features) {
-                            self.finish(&part, Err(refusal), out);
-                            continue;
-                        }
                         self.announce_part(&part, leader, out);
                         let message = ServerMessage::Propose(self.adapt_to_deferred(leader, &part));
                         out.push(Output::Send(connection, message));

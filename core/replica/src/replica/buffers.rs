@@ -191,7 +191,6 @@ pub fn restore_private(
     kind: BufferKind,
     name: &str,
 ) -> Result<BufferId, NodeError> {
-    node.require_private_support()?;
     let id = node.new_buffer(kind, name)?;
     node.make_private(id)?;
     for op in old.setting_ops() {

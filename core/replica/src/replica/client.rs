@@ -85,9 +85,8 @@ use crate::ids::{
 use crate::model::entry::{MetaOp, Op, Origin};
 use crate::model::proposal::{self, Atomicity, Change, Outcome, Proposal, Refusal};
 use crate::model::state::State;
-use crate::protocol::features::Features;
-use crate::protocol::v2::extension::feed::{self, DELIVERY, Inventory};
-use crate::protocol::v2::{
+use crate::protocol::feed::{self, DELIVERY, Inventory};
+use crate::protocol::{
     ClientMessage, ErrorCode, ErrorMessage, Hello, Resumed, ServerMessage, ShardHash, Welcome,
 };
 use crate::text::edit::Splice;
@@ -109,7 +108,6 @@ pub struct Client {
     /// The events that the current call will return.
     events: Vec<ClientEvent>,
     last_request: RequestId,
-    daemon_features: Features,
 }
 
 impl Client {
@@ -130,7 +128,6 @@ impl Client {
             checker: Checker::default(),
             events: Vec::new(),
             last_request: RequestId::new(0),
-            daemon_features: Features::ALL,
         }
     }
 
@@ -160,20 +157,6 @@ impl Client {
     /// Gives a client that will never connect a state to paint. It leads nothing.
     pub fn show_excerpt(&mut self, state: State) {
         self.node = Some(Node::mirror(AttachmentId::new(u64::MAX), state, &[], 1));
-    }
-
-    /// Records what the daemon can do. Until then, it is assumed to be of this build.
-    pub const fn set_daemon_features(&mut self, features: Features) {
-        self.daemon_features = features;
-        if let Some(node) = &mut self.node {
-            node.daemon_features = features;
-        }
-    }
-
-    /// Returns what the daemon can do.
-    #[must_use]
-    pub const fn daemon_features(&self) -> Features {
-        self.daemon_features
     }
 
     /// Returns whether this client leads the layout, and so the session's windows.
@@ -487,7 +470,6 @@ impl Client {
         let counter = counter.max(welcome.counter_floor);
         let mut fresh = Node::mirror(welcome.attachment, snapshot.state, &welcome.marks, counter);
         fresh.salt.mix(welcome.secret);
-        fresh.daemon_features = self.daemon_features;
         if let Some(old) = self.node.take() {
             self.carry_over(old, &mut fresh, snapshot.missed, &snapshot.continuity);
             // This tells the daemon that later proposals are based on the snapshot.

@@ -23,8 +23,8 @@ use crate::model::entry::{BufferKind, BufferOp, MetaOp, Op, TermOp};
 use crate::model::state::State;
 use crate::model::state::snapshot::Snapshot;
 use crate::model::term::Term;
-use crate::protocol::v2::extension::feed::{Delivery, FeedRequest, Inventory, Omitted};
-use crate::protocol::v2::{ServerMessage, Welcome};
+use crate::protocol::feed::{Delivery, FeedRequest, Inventory, Omitted};
+use crate::protocol::{ServerMessage, Welcome};
 use crate::sort::{Gather, Sort};
 
 /// The error of anything that needs the text of a placeholder and cannot wait for it.

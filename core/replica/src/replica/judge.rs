@@ -11,15 +11,16 @@ use alloc::vec::Vec;
 use super::strokes;
 use crate::canary::{self, Canary};
 use crate::ids::{
-    AttachmentId, BufferId, GroupId, ProposalId, SERVER, Shard, Version, ViewId, WindowId,
+    AttachmentId, BufferId, GroupId, ProposalId, SERVER, Shard, TermId, Version, ViewId, WindowId,
 };
 use crate::limits;
 use crate::model::buffer::Buffer;
 use crate::model::buffer::layer::Layer;
+use crate::model::comparison::Comparing;
 use crate::model::entry::{Annotation, BufferOp, SaveCause};
+use crate::model::panel::{DockOrder, Docking};
 use crate::model::proposal::{Atomicity, Change, Landed, Outcome, Parts, Proposal, Refusal};
-use crate::model::records;
-use crate::protocol::v2::change::Operation;
+use crate::model::records::{self, Setting};
 use crate::replica::node::refusals::refused;
 use crate::replica::node::{Node, NodeError};
 use crate::replica::undo::{self, Direction, formats};
@@ -53,6 +54,8 @@ pub enum FollowUp {
         /// A line number, `#n` or nothing.
         address: String,
     },
+    /// The same, beside the panel, console or terminal that has the keyboard.
+    OpenBeside { path: String, address: String },
     /// Run Look in a window.
     Look {
         /// The window to start in.
@@ -239,6 +242,11 @@ fn apply_changes(
         let most = limits::CHANGE_COUNT_MAX;
         return Err(Refusal::Refused(alloc::format!("more than {most} changes")));
     }
+    if proposal.author != SERVER && proposal.changes.iter().any(Change::is_daemons) {
+        return Err(Refusal::NotGranted(
+            "only the daemon may propose this".into(),
+        ));
+    }
     if let Some((id, output)) = transcripts::output_of(node, proposal) {
         transcripts::insert(node, id, output).map_err(refused)?;
         return Ok((places_of(node, proposal), Vec::new()));
@@ -258,55 +266,8 @@ fn apply_changes(
         check_close(node, &proposal.changes[*i])?;
     }
     for i in staying.into_iter().chain(closing) {
-        landed[i] = match Operation::decode(proposal.author, &proposal.changes[i]) {
-            Operation::Set(buffer, setting) => {
-                formats::set_in_group(node, buffer, group, &setting.key, setting.value.as_deref())
-                    .map_err(refused)?;
-                result_for(node, Some(buffer), None)
-            }
-            Operation::Unload(buffer) => {
-                unload(node, buffer).map_err(refused)?;
-                Landed::default()
-            }
-            Operation::JoinGroup(buffer, _) => result_for(node, Some(buffer), None),
-            Operation::Dock(docking) => {
-                let (buffer, window) = panels::dockable(node, docking.name)?;
-                panels::dock(node, (buffer, window), docking).map_err(refused)?;
-                result_for(node, Some(buffer), Some(window))
-            }
-            Operation::OpenConsole(docking) => {
-                consoles::open(node, docking)?;
-                Landed::default()
-            }
-            Operation::Compare(comparing) => {
-                // The user may have closed the list while its row was on the way.
-                let list = comparing.description.list();
-                if list.is_none_or(|name| node.state().buffer_named(name).is_some()) {
-                    comparisons::open(node, *comparing).map_err(refused)?;
-                }
-                Landed::default()
-            }
-            Operation::AddTerminal(term) => {
-                if windows::window_of_buffer(node, term.text()).is_none() {
-                    let window = windows::new_window(node, term.text(), Placement::LastColumn)
-                        .map_err(refused)?;
-                    node.append_window(window, records::OUTPUT_TERMINAL.set("1").into())
-                        .map_err(refused)?;
-                }
-                Landed::default()
-            }
-            Operation::EndComparison(ui, name) => {
-                comparisons::close(node, name, ui).map_err(refused)?;
-                Landed::default()
-            }
-            Operation::Plain(change) => apply_change(
-                node,
-                (proposal.author, group),
-                change,
-                &versions,
-                &mut follow_ups,
-            )?,
-        };
+        let (change, origin) = (&proposal.changes[i], (proposal.author, group));
+        landed[i] = apply_change(node, origin, change, &versions, &mut follow_ups)?;
     }
     Ok((landed, follow_ups))
 }
@@ -380,7 +341,9 @@ fn apply_change(
     follow_ups: &mut Vec<FollowUp>,
 ) -> Result<Landed, Refusal> {
     match change {
-        Change::Edit { buffer, .. } => Ok(result_for(node, Some(*buffer), None)),
+        Change::Edit { buffer, .. } | Change::JoinGroup(buffer, _) => {
+            Ok(result_for(node, Some(*buffer), None))
+        }
         Change::Select { view, at } => {
             if *at != SAME_SELECTION {
                 buffers::select(node, *view, *at).map_err(refused)?;
@@ -434,10 +397,56 @@ fn apply_change(
         Change::Redo { buffer, group: of } => {
             step_alone(node, (author, group), *buffer, (*of, Direction::Forth))
         }
-        Change::Put { .. } | Change::GetIfClean(_) | Change::Open { .. } | Change::Look { .. } => {
-            follow_up(node, author, change, versions, follow_ups)
+        Change::Set(buffer, Setting { key, value }) => {
+            formats::set_in_group(node, *buffer, group, key, value.as_deref()).map_err(refused)?;
+            Ok(result_for(node, Some(*buffer), None))
         }
+        Change::Dock(_, order) => dock(node, docking(order)?),
+        Change::OpenConsole(_, order) => consoles::open(node, docking(order)?).map(no_place),
+        Change::Unload(buffer) => unload(node, *buffer).map(no_place).map_err(refused),
+        Change::Compare(_, comparing) => compare(node, comparing).map(no_place).map_err(refused),
+        Change::EndComparison(_, ui, name) => comparisons::close(node, name, *ui)
+            .map(no_place)
+            .map_err(refused),
+        Change::AddTerminal(_, term) => add_terminal(node, *term).map(no_place).map_err(refused),
+        Change::Put { .. }
+        | Change::GetIfClean(_)
+        | Change::Open { .. }
+        | Change::OpenBeside { .. }
+        | Change::Look { .. } => follow_up(node, author, change, versions, follow_ups),
     }
+}
+
+fn no_place<T>(_: T) -> Landed {
+    Landed::default()
+}
+
+fn docking(order: &DockOrder) -> Result<Docking<'_>, Refusal> {
+    let invalid = || Refusal::Refused("the description of the panel is invalid".into());
+    order.docking().ok_or_else(invalid)
+}
+
+fn dock(node: &mut Node, docking: Docking<'_>) -> Result<Landed, Refusal> {
+    let (buffer, window) = panels::dockable(node, docking.name)?;
+    panels::dock(node, (buffer, window), docking).map_err(refused)?;
+    Ok(result_for(node, Some(buffer), Some(window)))
+}
+
+fn compare(node: &mut Node, comparing: &Comparing) -> Result<(), NodeError> {
+    // The user may have closed the list while its row was on the way.
+    let list = comparing.description.list();
+    if list.is_none_or(|name| node.state().buffer_named(name).is_some()) {
+        comparisons::open(node, comparing.clone())?;
+    }
+    Ok(())
+}
+
+fn add_terminal(node: &mut Node, term: TermId) -> Result<(), NodeError> {
+    if windows::window_of_buffer(node, term.text()).is_none() {
+        let window = windows::new_window(node, term.text(), Placement::LastColumn)?;
+        node.append_window(window, records::OUTPUT_TERMINAL.set("1").into())?;
+    }
+    Ok(())
 }
 
 /// Undoes or redoes a group in one buffer. Its other buffers get separate proposals.
@@ -488,6 +497,10 @@ fn follow_up(
             let path = path.clone();
             let address = address.clone();
             follow_ups.push(FollowUp::Open { path, address });
+        }
+        Change::OpenBeside { path, address } => {
+            let (path, address) = (path.clone(), address.clone());
+            follow_ups.push(FollowUp::OpenBeside { path, address });
         }
         Change::Look { window, text } => {
             follow_ups.push(FollowUp::Look {

@@ -48,7 +48,6 @@ use crate::model::mru::MruMap;
 use crate::model::proposal::{Change, Proposal, Refusal};
 use crate::model::role;
 use crate::model::state::{ApplyError, State};
-use crate::protocol::features::Features;
 use crate::stored::{self, Mark};
 use crate::text::edit::Splices;
 
@@ -106,7 +105,6 @@ pub struct Node {
     pub(super) hashes: Hashes,
     pub(super) trackers: Trackers,
     pub(super) salt: private::Salt,
-    pub(super) daemon_features: Features,
 }
 
 /// The entries of one proposal. Nothing is sent while it is open, so it can be rolled back.
@@ -152,14 +150,7 @@ impl Node {
             hashes: Hashes::default(),
             trackers: Trackers::default(),
             salt: private::Salt::default(),
-            daemon_features: Features::ALL,
         }
-    }
-
-    /// Returns the features of the daemon that has the session.
-    #[must_use]
-    pub const fn daemon_features(&self) -> Features {
-        self.daemon_features
     }
 
     /// Returns the attachment that owns this node.

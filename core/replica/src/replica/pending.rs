@@ -30,7 +30,7 @@ use crate::canary::{self, Canary};
 use crate::ids::{BufferId, GroupId, Millis, Shard, ViewId};
 use crate::model::proposal::Refusal;
 use crate::plan::Plan;
-use crate::protocol::v2::ClientMessage;
+use crate::protocol::ClientMessage;
 use crate::selection::Selections;
 
 const STEP_COUNT_MAX: usize = 4096;

@@ -12,8 +12,8 @@ use super::node::Node;
 use super::viewer::is_withheld;
 use crate::ids::{AttachmentId, Millis, ViewId};
 use crate::model::state::State;
-use crate::protocol::v2::extension::call::SelectionList;
-use crate::protocol::v2::extension::presence::{
+use crate::protocol::call::SelectionList;
+use crate::protocol::presence::{
     NAME_COUNT_MAX, Participant, Position, SELECTION_COUNT_MAX, WINDOW_COUNT_MAX,
 };
 use crate::small_map::SmallMap;

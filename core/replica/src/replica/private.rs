@@ -15,8 +15,6 @@ use crate::log::Record;
 use crate::model::buffer::private::is_marker;
 use crate::model::entry::Op;
 use crate::model::state::State;
-use crate::protocol::v2::extension::UPGRADE_COMMAND;
-use crate::protocol::v2::{ErrorCode, ErrorMessage};
 use crate::text::wildcard;
 
 /// The session setting with the patterns of private files, separated by colons.
@@ -50,13 +48,6 @@ pub fn recovered_name(prefix: &str) -> String {
 #[must_use]
 pub fn closed_notice(name: &str) -> String {
     format!("private buffer {name} was closed by a restart; reopen the saved file with --private")
-}
-
-/// Returns the error for private text on a daemon that would journal it.
-#[must_use]
-pub fn unsupported() -> ErrorMessage {
-    let message = format!("apexd is too old for private text; run `{UPGRADE_COMMAND}`");
-    ErrorMessage::new(ErrorCode::Protocol, message)
 }
 
 /// Returns whether a buffer with this name must be private: it matches a pattern, holds output

@@ -27,9 +27,9 @@ use crate::ids::{AttachmentId, BufferId, GroupId, Shard};
 use crate::limits;
 use crate::model::buffer::Buffer;
 use crate::model::entry::BufferOp;
+use crate::model::proposal::Joining;
 use crate::model::proposal::{Change, Refusal};
 use crate::model::state::State;
-use crate::protocol::v2::change::Joining;
 use crate::text::edit::{self, Splice};
 
 /// The first strokes of a projection, as a proposal.

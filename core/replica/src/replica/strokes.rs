@@ -14,7 +14,6 @@ use crate::model::buffer::Buffer;
 use crate::model::buffer::history::Standing;
 use crate::model::proposal::{Change, Proposal, Refusal};
 use crate::model::state::State;
-use crate::protocol::v2::change::Operation;
 use crate::replica::rewriting;
 use crate::replica::undo::authors::Author;
 use crate::text::edit;
@@ -32,17 +31,18 @@ impl Proposed {
         let &Change::Edit { buffer, base, .. } = proposal.changes.first()? else {
             return None;
         };
+        let is_authors = |group: GroupId| AttachmentId::issuer_of(group.raw()) == proposal.author;
         let stroke = |pair: &[Change]| {
             let [edit, marker] = pair else { return None };
-            match (edit, Operation::decode(proposal.author, marker)) {
+            match (edit, marker) {
                 (
                     Change::Edit {
                         buffer: id,
                         base: version,
                         splices,
                     },
-                    Operation::JoinGroup(_, joining),
-                ) if (*id, *version) == (buffer, base) => {
+                    &Change::JoinGroup(_, joining),
+                ) if (*id, *version) == (buffer, base) && is_authors(joining.group) => {
                     Some(Stroke::new(splices.clone(), joining))
                 }
                 _ => None,

@@ -58,10 +58,10 @@ use crate::model::entry::{
 use crate::model::meta::Lease;
 use crate::model::proposal::{Atomicity, Change, Outcome, Proposal, Refusal};
 use crate::model::state::State;
-use crate::protocol::v2::{
+use crate::protocol::wire::{self, Frames, encode_client, encode_server};
+use crate::protocol::{
     ClientMessage, ErrorCode, ErrorMessage, Hello, Resume, ServerMessage, SessionName, Takeover,
 };
-use crate::protocol::wire::{self, Frames, encode_client, encode_server};
 use crate::stored;
 use crate::stored::Mark;
 use crate::text::Span;

@@ -27,7 +27,7 @@ use crate::model::reserved::is_reserved;
 use crate::model::state::State;
 use crate::model::state::snapshot::Snapshot;
 use crate::model::term::without_arguments;
-use crate::protocol::v2::Welcome;
+use crate::protocol::Welcome;
 use crate::stored::{self, Mark};
 
 /// Makes the snapshots and entries for all of a session's viewers.

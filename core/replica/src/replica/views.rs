@@ -27,7 +27,7 @@ use crate::model::entry::{BufferKind, Dot, MetaOp, Op};
 use crate::model::proposal::Refusal;
 use crate::model::records::SHARING_UI;
 use crate::plan::Plan;
-use crate::protocol::v2::{ClientMessage, ServerMessage};
+use crate::protocol::{ClientMessage, ServerMessage};
 use crate::selection::Selections;
 use crate::small_map::SmallMap;
 use crate::stored;

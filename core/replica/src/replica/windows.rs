@@ -18,7 +18,7 @@ use crate::model::entry::{Body, BufferKind, BufferOp, Dot, LayoutOp, WindowOp};
 use crate::model::layout::{Column, Layout, WEIGHT_DEFAULT};
 use crate::model::preset;
 use crate::model::records::{USER_DIRECTORY, WINDOWLESS};
-use crate::protocol::v2::extension::shell::BUILD_WINDOW;
+use crate::protocol::shell::BUILD_WINDOW;
 use crate::replica::node::{Node, NodeError};
 use crate::replica::{buffers, tag_text};
 use crate::text::Span;

@@ -74,8 +74,7 @@ impl Digest {
     /// Returns the digest of a text.
     #[must_use]
     pub fn of(text: &str) -> Self {
-        let strides = text.as_bytes().chunks_exact(STRIDE);
-        let rest = strides.remainder();
+        let (strides, rest) = text.as_bytes().as_chunks::<STRIDE>();
         let (mut value, mut power) = (0, 1);
         for stride in strides {
             value = reduce(u128::from(value) * u128::from(POWERS[STRIDE]) + sum(stride));

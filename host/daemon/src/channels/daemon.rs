@@ -3,11 +3,10 @@
 use std::sync::Arc;
 
 use apex_replica::ids::SessionId;
-use apex_replica::protocol::request::DaemonRequest;
-use apex_replica::protocol::v2::extension::TypedRequest;
-use apex_replica::protocol::v2::extension::shell::TypedShellRequest;
-use apex_replica::protocol::v2::extension::typed::{AnswerCodec, Confirmed, Lines};
-use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage, SessionName, extension};
+use apex_replica::protocol::request::{DaemonRequest, TypedDaemonRequest};
+use apex_replica::protocol::succession::Stakes;
+use apex_replica::protocol::typed::{AnswerCodec, Confirmed, Lines};
+use apex_replica::protocol::{Answer, ErrorCode, ErrorMessage, SessionName};
 use tokio::sync::{Semaphore, mpsc, oneshot};
 
 use super::reply::{Reply, Response};
@@ -26,6 +25,8 @@ pub(crate) const QUEUE_COUNT_MAX: usize = 256;
 pub(crate) enum Input {
     Find(SessionName, IfMissing, oneshot::Sender<Found>),
     Request(Reply, DaemonRequest),
+    /// Asks each session what stopping would lose.
+    Stakes(oneshot::Sender<Vec<oneshot::Receiver<Stakes>>>),
     /// Subscribes to the list of sessions.
     Subscribe(Reply),
     /// A session has renamed a file or directory, which the others may have open.
@@ -77,29 +78,41 @@ impl DaemonHandle {
         found.await.unwrap_or_else(|_| Err(stopping()))
     }
 
+    /// Returns the stakes of every session. It waits for ever for one that is stuck.
+    pub(crate) async fn stakes(&self) -> Option<Vec<Stakes>> {
+        let (reply, answers) = oneshot::channel();
+        self.send(Input::Stakes(reply)).await;
+        let mut all = Vec::new();
+        for answer in answers.await.ok()? {
+            // A session that has ended has nothing to lose.
+            all.extend(answer.await);
+        }
+        Some(all)
+    }
+
     /// Passes a request to the daemon. One that only needs the disk is answered before this
     /// returns, so a client's next request sees its effect.
     pub(crate) async fn request(&self, reply: Reply, request: DaemonRequest) {
-        let trust = self.trust.clone().ok_or_else(extension::unsupported);
+        let trust = self.trust.clone().ok_or_else(ErrorMessage::misplaced);
         let answer = match request {
             DaemonRequest::ExistingFiles(names) => {
                 blocking(|| Ok(Answer::Lines(files::existing(names)))).await
             }
             DaemonRequest::ResolvePaths(names) => {
                 let resolve = move || Ok(paths::canonical_names(&names));
-                lines(TypedRequest::resolve_paths(), resolve).await
+                lines(TypedDaemonRequest::resolve_paths(), resolve).await
             }
             DaemonRequest::FindProject(directory) => {
                 let find = move || Ok(locate::project(&directory));
-                lines(TypedShellRequest::project(), find).await
+                lines(TypedDaemonRequest::find_project(), find).await
             }
             DaemonRequest::ListTrust => {
-                lines(TypedRequest::list_trust(), move || Ok(trust?.list()?)).await
+                lines(TypedDaemonRequest::list_trust(), move || Ok(trust?.list()?)).await
             }
             DaemonRequest::RequireTrust(directory) => {
                 let require = move || {
                     trust?.require(&directory)?;
-                    TypedRequest::require_trust().encode(&Confirmed)
+                    TypedDaemonRequest::require_trust().encode(&Confirmed)
                 };
                 blocking(require).await
             }
@@ -109,7 +122,7 @@ impl DaemonHandle {
                 is_explicit,
             } => {
                 let update = move || Ok(vec![trust?.update(action, &directory, is_explicit)?]);
-                lines(TypedRequest::set_project_trust(), update).await
+                lines(TypedDaemonRequest::set_project_trust(), update).await
             }
             DaemonRequest::SetFileAccess {
                 tool,
@@ -125,11 +138,11 @@ impl DaemonHandle {
                         is_explicit,
                     )?])
                 };
-                lines(TypedRequest::set_file_access(), update).await
+                lines(TypedDaemonRequest::set_file_access(), update).await
             }
             DaemonRequest::SetAccess(tool, access, action) => {
                 let update = move || Ok(vec![trust?.update_access(&tool, access, action)?]);
-                lines(TypedRequest::set_access(), update).await
+                lines(TypedDaemonRequest::set_access(), update).await
             }
             request => return self.send(Input::Request(reply, request)).await,
         };

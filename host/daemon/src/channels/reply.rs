@@ -3,8 +3,7 @@
 
 use apex_replica::ids::{AttachmentId, ConnectionId, RequestId, SERVER};
 use apex_replica::protocol::event::Event;
-use apex_replica::protocol::v2::adapter::{self, NO_REPLY};
-use apex_replica::protocol::v2::{Answer, ErrorMessage, ServerMessage};
+use apex_replica::protocol::{Answer, ErrorMessage, NO_REPLY, ServerMessage};
 
 use crate::channels::send_queue::SendQueue;
 use crate::mailbox::Mailbox;
@@ -101,7 +100,7 @@ impl Reply {
     }
 
     pub(crate) fn send_event(&self, event: Event) {
-        self.send(adapter::encode(event));
+        self.send(event.into_answer());
     }
 
     /// Waits until the client has read enough for a long reply to continue. Returns false if it

@@ -13,8 +13,7 @@ use std::sync::{Arc, Mutex, MutexGuard};
 
 use apex_replica::limits;
 use apex_replica::model::state::snapshot::Snapshot;
-use apex_replica::protocol::v2::{Answer, QueueFigures, ServerMessage};
-use apex_replica::protocol::wire;
+use apex_replica::protocol::{Answer, QueueFigures, ServerMessage, wire};
 use tokio::sync::Notify;
 
 use crate::config::OUTLET_LEN_MAX;

@@ -7,11 +7,9 @@ use std::sync::mpsc::SyncSender;
 
 use apex_replica::ids::{ConnectionId, Millis, SessionId};
 use apex_replica::model::state::State;
-use apex_replica::protocol::features::Features;
 use apex_replica::protocol::request::Request;
-use apex_replica::protocol::v2::{
-    ClientMessage, ErrorCode, ErrorMessage, SessionFigures, SessionInfo,
-};
+use apex_replica::protocol::succession::Stakes;
+use apex_replica::protocol::{ClientMessage, ErrorCode, ErrorMessage, SessionFigures, SessionInfo};
 use apex_replica::replica::viewer::ViewerRequest;
 use tokio::sync::{Semaphore, oneshot};
 
@@ -24,8 +22,8 @@ pub(crate) const SESSION_QUEUE_COUNT_MAX: usize = 1024;
 
 #[derive(Debug)]
 pub enum Input {
-    /// A client has connected. Its first message is `Hello`. A hosted tool announces no features.
-    Connect(ConnectionId, Peer, Option<Features>),
+    /// A client has connected. Its first message is `Hello`.
+    Connect(ConnectionId, Peer),
     /// A client that has connected descends from one of the session's programs.
     Caller(ConnectionId, Caller),
     /// The messages of one socket read or one tool call, in order.
@@ -42,6 +40,8 @@ pub enum Input {
     /// A tool's thread needs the whole state, which includes private buffers.
     State(SyncSender<State>),
     Status(oneshot::Sender<Status>),
+    /// Asks what stopping the daemon would lose.
+    Stakes(oneshot::Sender<Stakes>),
     /// Checks that the journal's files exist. The answer comes once the journal has started, and
     /// is dropped if it cannot start.
     VerifyJournal(oneshot::Sender<()>),

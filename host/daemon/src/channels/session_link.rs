@@ -4,7 +4,7 @@
 //! socket. Its replies arrive in the tool host's queue.
 
 use apex_replica::ids::{ConnectionId, SessionId};
-use apex_replica::protocol::v2::ClientMessage;
+use apex_replica::protocol::ClientMessage;
 use tokio::sync::mpsc::UnboundedReceiver;
 use uuid::Uuid;
 
@@ -92,7 +92,7 @@ impl SessionLink {
     /// The session has stopped.
     pub async fn connect(&self) -> Result<ConnectionId, SessionGone> {
         let connection = self.connections.next();
-        let input = Input::Connect(connection, self.peer(connection), None);
+        let input = Input::Connect(connection, self.peer(connection));
         self.session.send(input).await.map(|()| connection)
     }
 

@@ -10,11 +10,10 @@ use apex_replica::limits::APPEND_LEN_MAX;
 use apex_replica::model::decoration::{Layer, LayerId};
 use apex_replica::model::entry::Exec;
 use apex_replica::model::state::State;
+use apex_replica::protocol::ServerMessage;
+use apex_replica::protocol::call::{Origin, Step};
+use apex_replica::protocol::channel::{ToTool, ToUi};
 use apex_replica::protocol::event::Event;
-use apex_replica::protocol::features::{Feature, Features};
-use apex_replica::protocol::v2::extension::call::{Origin, Step};
-use apex_replica::protocol::v2::extension::channel::{ToTool, ToUi};
-use apex_replica::protocol::v2::{ServerMessage, adapter};
 use apex_replica::small_map::SmallMap;
 use tokio::sync::Notify;
 
@@ -61,7 +60,6 @@ struct Members {
 struct Subscriber {
     queue: SendQueue,
     request: RequestId,
-    features: Features,
     backlog: Mutex<Backlog>,
     changed: Notify,
 }
@@ -94,17 +92,10 @@ impl Channel {
     }
 
     /// Subscribes a UI, replacing its previous subscription.
-    pub fn subscribe(
-        &self,
-        ui: AttachmentId,
-        queue: SendQueue,
-        request: RequestId,
-        features: Features,
-    ) {
+    pub fn subscribe(&self, ui: AttachmentId, queue: SendQueue, request: RequestId) {
         let subscriber = Arc::new(Subscriber {
             queue,
             request,
-            features,
             backlog: Mutex::default(),
             changed: Notify::new(),
         });
@@ -150,11 +141,6 @@ impl Channel {
             .is_some_and(|it| it.request == request && !it.queue.is_closed())
     }
 
-    /// Returns the features of a UI, if it is subscribed.
-    pub fn features(&self, ui: AttachmentId) -> Option<Features> {
-        lock(&self.0).uis.get(&ui).map(|ui| ui.features)
-    }
-
     /// Sends a message to one UI, or to all of them. It must encode to at most 4 MiB.
     pub fn send_to_ui(&self, ui: Option<AttachmentId>, message: &ToUi) {
         if let Some(recorder) = &lock(&self.0).recorder {
@@ -170,22 +156,18 @@ impl Channel {
     }
 
     /// Sends a layer of decorations, in place of any older version that still waits for a slow UI.
-    /// An older UI gets only the items that it can decode.
     pub(crate) fn send_layer(&self, ui: Option<AttachmentId>, id: &LayerId, layer: Option<&Layer>) {
         // Without the byte for `None`, this starts every message about the layer and no other.
         let mut prefix = ToUi::Decorations(id.clone(), None).encode();
         prefix.pop();
         let is_public = !lock(&self.0).withheld.contains(&id.buffer);
-        let message = |layer| encode(&ToUi::Decorations(id.clone(), layer));
-        let Some(whole) = message(layer.cloned()) else {
+        let Some(message) = encode(&ToUi::Decorations(id.clone(), layer.cloned())) else {
             return;
         };
         for (other, subscriber) in lock(&self.0).uis.iter() {
             if ui.is_none_or(|ui| ui == *other) && (is_public || !other.is_viewer()) {
-                let reduced = layer.and_then(|it| reduced(it, subscriber.features));
-                let bytes = reduced.and_then(|it| message(Some(it)));
                 lock(&subscriber.backlog).withdraw(&prefix);
-                subscriber.send(bytes.unwrap_or_else(|| whole.clone()));
+                subscriber.send(message.clone());
             }
         }
     }
@@ -240,17 +222,6 @@ impl Channel {
             tool,
             inbox,
         }
-    }
-}
-
-/// Returns what a UI can decode of a layer, unless that is all of it.
-fn reduced(layer: &Layer, features: Features) -> Option<Layer> {
-    if features.has(Feature::Drawing) {
-        None
-    } else if features.has(Feature::DecorationKinds) {
-        layer.reduced_to(|kind| !kind.is_drawing())
-    } else {
-        layer.reduced()
     }
 }
 
@@ -332,7 +303,7 @@ impl Subscriber {
     }
 
     fn write(&self, bytes: Bytes) {
-        let (request, answer) = (self.request, adapter::encode(Event::FromTool(bytes)));
+        let (request, answer) = (self.request, Event::FromTool(bytes).into_answer());
         self.queue.send(&ServerMessage::Reply { request, answer });
     }
 
@@ -432,8 +403,8 @@ impl Drop for Port {
 #[cfg(test)]
 mod tests {
     use apex_replica::ids::{Version, ViewId};
-    use apex_replica::model::decoration::{Item, Kind};
-    use apex_replica::protocol::v2::extension::overlay::{Event, Update};
+
+    use apex_replica::protocol::overlay::{Event, Update};
     use apex_replica::protocol::wire::Frames;
     use apex_replica::text::Span;
 
@@ -472,7 +443,7 @@ mod tests {
     async fn a_ui_that_stops_reading_is_unsubscribed() {
         let (channel, queue) = (Channel::default(), SendQueue::new());
         let port = channel.connect(TOOL);
-        channel.subscribe(UI, queue.clone(), RequestId::new(1), Features::ALL);
+        channel.subscribe(UI, queue.clone(), RequestId::new(1));
         let large = ToUi::Overlay(TOOL, Update::CommandFinished("x".repeat(1 << 20)));
         for _ in 0..40 {
             channel.send_to_ui(None, &large);
@@ -497,7 +468,7 @@ mod tests {
             name: "syntax".into(),
         };
         channel.withhold(&[BufferId::new(1)].into());
-        channel.subscribe(viewer, queue.clone(), RequestId::new(1), Features::ALL);
+        channel.subscribe(viewer, queue.clone(), RequestId::new(1));
         let finished = Update::CommandFinished("Files".into());
         channel.send_to_ui(None, &ToUi::Overlay(TOOL, finished));
         channel.send_layer(None, &layer(1), None);
@@ -511,7 +482,7 @@ mod tests {
     #[tokio::test]
     async fn a_slow_ui_receives_only_the_latest_version_of_each_layer() {
         let (channel, queue) = (Channel::default(), SendQueue::new());
-        channel.subscribe(UI, queue.clone(), RequestId::new(1), Features::ALL);
+        channel.subscribe(UI, queue.clone(), RequestId::new(1));
         let filler = ToUi::Overlay(TOOL, Update::CommandFinished("x".repeat(OUTLET_SHARE_LEN)));
         channel.send_to_ui(None, &filler);
         let id = |name: &str| LayerId {
@@ -549,38 +520,6 @@ mod tests {
                 ToUi::from_answer(&answer) == Some(message),
                 "message {index}"
             );
-        }
-    }
-
-    #[tokio::test]
-    async fn an_older_ui_receives_only_the_kinds_that_it_can_decode() {
-        let id = LayerId {
-            buffer: BufferId::new(1),
-            tool: TOOL,
-            name: "main".into(),
-        };
-        let layer = |kinds: &[Kind]| {
-            let items = kinds.iter().map(|kind| Item {
-                at: Span::new(0, 1),
-                kind: *kind,
-                style: 0,
-                text: "x".into(),
-            });
-            Some(Layer::new(Version::new(1), Vec::new(), items.collect()))
-        };
-        let kinds = [Kind::Sign, Kind::Inline, Kind::RowStyle];
-        for (features, count) in [(Features::SECOND_RELEASE, 1), (Features::ALL, 3)] {
-            let (channel, queue) = (Channel::default(), SendQueue::new());
-            channel.subscribe(UI, queue.clone(), RequestId::new(1), features);
-            channel.send_layer(None, &id, layer(&kinds).as_ref());
-            let mut bytes = Vec::new();
-            queue.next(&mut bytes).await;
-            let Ok(Some(ServerMessage::Reply { answer, .. })) = Frames::new(bytes).next_server()
-            else {
-                panic!("the UI received no reply");
-            };
-            let expected = ToUi::Decorations(id.clone(), layer(&kinds[..count]));
-            assert_eq!(ToUi::from_answer(&answer.unwrap()), Some(expected));
         }
     }
 

@@ -15,9 +15,7 @@ use apex_replica::ids::{ConnectionId, SessionId};
 use apex_replica::log::SharedRecord;
 use apex_replica::model::meta::Grant;
 use apex_replica::model::state::State;
-use apex_replica::protocol::v2::{
-    Answer, ErrorMessage, ServerMessage, ToolInfo, ToolLoad, ToolOrder,
-};
+use apex_replica::protocol::{Answer, ErrorMessage, ServerMessage, ToolInfo, ToolLoad, ToolOrder};
 use apex_replica::stored::Mark;
 use tokio::sync::{OwnedSemaphorePermit, mpsc, oneshot, watch};
 

@@ -8,8 +8,8 @@ use std::time::Duration;
 
 use apex_replica::ids::{ConnectionId, RequestId};
 use apex_replica::model::state::State;
+use apex_replica::protocol::NO_REPLY;
 use apex_replica::protocol::request::Request;
-use apex_replica::protocol::v2::adapter::NO_REPLY;
 use apex_replica::timeouts::Deadline;
 
 use super::reply::{Peer, Reply};

@@ -2,10 +2,9 @@
 
 use std::process::Stdio;
 
-use apex_replica::protocol::v2::extension::UPGRADE_COMMAND;
-use apex_replica::protocol::v2::extension::catalogue::{CatalogueRequest, TypedCatalogueRequest};
-use apex_replica::protocol::v2::wording::programs::without_program;
-use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_replica::protocol::catalogue::{CatalogueRequest, TypedCatalogueRequest};
+use apex_replica::protocol::wording::programs::without_program;
+use apex_replica::protocol::{Answer, ErrorCode, ErrorMessage};
 use tokio::process::Command;
 
 use crate::channels::tool_host::ToolHandle;
@@ -54,6 +53,6 @@ async fn share(verb: &str, options: Vec<String>, operand: String) -> Result<Vec<
 }
 
 fn unusable(error: impl std::error::Error) -> ErrorMessage {
-    let message = format!("cannot run apexd: {error}; after an upgrade, run `{UPGRADE_COMMAND}`");
+    let message = format!("cannot run apexd: {error}; after an upgrade, run `apex daemon restart`");
     ErrorMessage::new(ErrorCode::System, message)
 }

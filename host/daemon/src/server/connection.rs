@@ -7,13 +7,12 @@ use std::time::Duration;
 
 use apex_replica::ids::{ConnectionId, RequestId};
 use apex_replica::protocol::event::Topic;
-use apex_replica::protocol::features::{self, Features};
 use apex_replica::protocol::request::{Request, TerminalRequest};
-use apex_replica::protocol::v2::extension::ClientFrame;
-use apex_replica::protocol::v2::{
-    ClientMessage, ErrorCode, ErrorMessage, Hello, ServerMessage, SessionName, adapter, extension,
-};
+use apex_replica::protocol::succession::{self, Incumbent};
 use apex_replica::protocol::wire::{self, Frames, Preamble, PreambleReader, WireError};
+use apex_replica::protocol::{
+    ClientMessage, ErrorCode, ErrorMessage, HEARTBEAT, Hello, ServerMessage, SessionName,
+};
 use apex_replica::timeouts::Deadline;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::UnixStream;
@@ -39,6 +38,8 @@ pub const BUILD: &str = concat!("apexd ", env!("CARGO_PKG_VERSION"));
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_millis(HANDSHAKE_TIMEOUT_MS);
 /// How often a client that is sending hears that its data arrives.
 const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(2);
+/// How long an inquiry waits for a session that may be stuck.
+const STAKES_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Why a connection closes.
 enum End {
@@ -64,7 +65,7 @@ fn protocol(message: &str) -> End {
 }
 
 fn needs_hello() -> End {
-    protocol("the first message must be Hello or a query")
+    protocol("the first message must be Hello or a request")
 }
 
 /// A slow link is not a protocol error, which would make a reconnecting UI exit.
@@ -86,8 +87,7 @@ pub fn refuse(stream: UnixStream, error: ErrorMessage) {
 pub(crate) async fn serve(stream: UnixStream, daemon: DaemonHandle) {
     let id = daemon.connections.next();
     let queue = SendQueue::new();
-    queue.send_bytes(Preamble::new(&[BUILD, features::BUILD_SUFFIX].concat()).encode());
-    queue.send_bytes(wire::encode_features(Features::ALL));
+    queue.send_bytes(Preamble::new(BUILD).encode());
     let (reader, writer) = stream.into_split();
     let drained = Notify::new();
     let mut connection = Connection {
@@ -97,9 +97,7 @@ pub(crate) async fn serve(stream: UnixStream, daemon: DaemonHandle) {
         drained: &drained,
         reader,
         frames: Frames::default(),
-        build: String::new(),
         has_frame: false,
-        has_sent_extension: false,
         last_heartbeat: None,
         sharing: None,
         feed: None,
@@ -160,12 +158,8 @@ struct Connection<'a> {
     frames: Frames,
     /// Whether any frame has arrived, which ends the handshake's time limit.
     has_frame: bool,
-    /// With `build`, it identifies a released client, which announces no features.
-    has_sent_extension: bool,
     /// Set once the client has asked for heartbeats.
     last_heartbeat: Option<Instant>,
-    /// The build string in the client's preamble.
-    build: String,
     /// The request by which a UI has offered to share the session that it will attach to.
     sharing: Option<Reply>,
     /// The request by which a remote UI has asked for a feed.
@@ -184,9 +178,17 @@ impl Connection<'_> {
             greeted = self.greet() => greeted,
             () = &mut late => Err(timed_out()),
         };
-        if let Err(end) = greeted {
-            return end;
+        let client = match greeted {
+            Ok(client) => client,
+            Err(end) => return end,
+        };
+        if client.protocol == succession::INQUIRY {
+            return self.answer_inquiry().await;
         }
+        if let Err(error) = Preamble::new(BUILD).check(&client) {
+            return error.into();
+        }
+
         let mut buffer = vec![0; READ_LEN];
         loop {
             // This comes first because frames may have arrived together with the preamble.
@@ -210,13 +212,33 @@ impl Connection<'_> {
         }
     }
 
+    /// Tells a program that may stop this daemon what that would lose. It learns of the exit from
+    /// the end of the connection.
+    async fn answer_inquiry(&mut self) -> End {
+        self.queue
+            .send_bytes(succession::encode_incumbent(Incumbent {
+                process: std::process::id(),
+                hands_over: self.daemon.holders.is_some(),
+            }));
+        let stakes = timeout(
+            Deadline::Answer.scale_duration(STAKES_TIMEOUT),
+            self.daemon.stakes(),
+        );
+        let stakes = stakes.await.ok().flatten();
+        self.queue
+            .send_bytes(succession::encode_stakes(stakes.as_deref()));
+
+        drop(self.reader.read_u8().await);
+        End::Gone
+    }
+
     fn send_heartbeat(&mut self) {
         self.last_heartbeat = Some(Instant::now());
-        self.queue.send(&ServerMessage::Pong(features::HEARTBEAT));
+        self.queue.send(&ServerMessage::Pong(HEARTBEAT));
     }
 
     /// Reads the client's preamble.
-    async fn greet(&mut self) -> Result<(), End> {
+    async fn greet(&mut self) -> Result<Preamble, End> {
         let mut reader = PreambleReader::default();
         let mut buffer = vec![0; READ_LEN];
         loop {
@@ -232,10 +254,8 @@ impl Connection<'_> {
                 if !noise.is_empty() {
                     return Err(WireError::Magic(noise).into());
                 }
-                Preamble::new(BUILD).check(&preamble)?;
                 self.frames = Frames::new(rest);
-                self.build = preamble.build;
-                return Ok(());
+                return Ok(preamble);
             }
         }
     }
@@ -244,15 +264,13 @@ impl Connection<'_> {
     async fn route_frames(&mut self) -> Result<(), End> {
         let mut batch = Vec::new();
         loop {
-            let frame = self.frames.next_client_frame();
+            let frame = self.frames.next_client();
             if self.frames.inflated_len().is_some() {
                 self.queue.start_compressing();
             }
             self.has_frame |= matches!(frame, Ok(Some(_)));
-            let is_extension = matches!(frame, Ok(Some(ClientFrame::Extension(..))));
-            self.has_sent_extension |= is_extension;
-            let frame = match frame.map(|frame| frame.map(adapter::decode)) {
-                Ok(Some(Err(message))) if self.is_for_session(&message) => {
+            let frame = match frame {
+                Ok(Some(message)) if self.is_for_session(&message) => {
                     batch.push(message);
                     continue;
                 }
@@ -261,18 +279,12 @@ impl Connection<'_> {
             self.forward(std::mem::take(&mut batch)).await?;
             match frame? {
                 None => return Ok(()),
-                // Only an extension request is refused without closing the connection.
-                Some(Ok((_, Request::File(_) | Request::Process(_) | Request::Terminal(_))))
-                    if self.session.is_none() && !is_extension =>
-                {
-                    return Err(needs_hello());
-                }
-                Some(Ok((_, Request::Restrict(session)))) => {
+                Some(ClientMessage::Request(_, Request::Restrict(session))) => {
                     self.serve_viewer(session).await?;
                     return Err(End::Gone);
                 }
-                Some(Ok((id, request))) => self.request(id, request).await,
-                Some(Err(message)) => self.control(message).await?,
+                Some(ClientMessage::Request(id, request)) => self.request(id, request).await,
+                Some(message) => self.control(message).await?,
             }
             self.wait_for_room().await;
         }
@@ -310,7 +322,10 @@ impl Connection<'_> {
 
     const fn is_for_session(&self, message: &ClientMessage) -> bool {
         self.session.is_some()
-            && !matches!(message, ClientMessage::Hello(_) | ClientMessage::Ping(_))
+            && !matches!(
+                message,
+                ClientMessage::Hello(_) | ClientMessage::Ping(_) | ClientMessage::Request(..)
+            )
     }
 
     async fn forward(&self, messages: Vec<ClientMessage>) -> Result<(), End> {
@@ -323,7 +338,7 @@ impl Connection<'_> {
 
     async fn control(&mut self, message: ClientMessage) -> Result<(), End> {
         match message {
-            ClientMessage::Ping(features::HEARTBEAT) => self.send_heartbeat(),
+            ClientMessage::Ping(HEARTBEAT) => self.send_heartbeat(),
             ClientMessage::Ping(number) => self.queue.send(&ServerMessage::Pong(number)),
             ClientMessage::Hello(_) if self.session.is_some() => {
                 return Err(protocol("received a second Hello; open another connection"));
@@ -342,11 +357,7 @@ impl Connection<'_> {
             environments.attach(self.id, std::mem::take(&mut self.origin), &hello);
         }
         let peer = Peer::Socket(self.queue.clone());
-        let inferred = Features::of_client(&self.build, self.has_sent_extension);
-        let features = self.frames.announced().unwrap_or(inferred);
-        session
-            .send(Input::Connect(self.id, peer, Some(features)))
-            .await?;
+        session.send(Input::Connect(self.id, peer)).await?;
         if let Some(caller) = self.caller.filter(|it| it.session == session.id) {
             session.send(Input::Caller(self.id, caller)).await?;
         }
@@ -378,7 +389,6 @@ impl Connection<'_> {
             Request::Subscribe(Topic::Sessions) => {
                 self.daemon.send(daemon::Input::Subscribe(reply)).await;
             }
-            Request::Unknown => reply.send(Err(extension::unsupported())),
             request if self.type_directly(&reply, &request) => {}
             request => {
                 if let Err(error) = self.call_session(&reply, request).await {

@@ -8,10 +8,8 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use apex_replica::ids::{Millis, SessionId};
-use apex_replica::protocol::request::DaemonRequest;
-use apex_replica::protocol::v2::{
-    Answer, ErrorCode, ErrorMessage, Figures, SessionName, extension, wording,
-};
+use apex_replica::protocol::request::{DaemonRequest, TypedDaemonRequest};
+use apex_replica::protocol::{Answer, DaemonStatus, ErrorCode, ErrorMessage, Figures, SessionName};
 use apex_replica::replica::authority::Authority;
 use apex_replica::sort::Sort;
 use tokio::sync::mpsc;
@@ -252,6 +250,13 @@ impl Daemon {
                     session.post(queue::Input::FileMoved(moved.clone()));
                 }
             }
+            Input::Stakes(reply) => {
+                let answers = self
+                    .sessions
+                    .handles()
+                    .map(|it| it.ask(queue::Input::Stakes));
+                drop(reply.send(answers.collect()));
+            }
             Input::Subscribe(reply) => self.sessions.subscribe(reply),
             Input::Request(reply, request) => {
                 if let Err(error) = self.request(&reply, request) {
@@ -269,7 +274,7 @@ impl Daemon {
                 let statuses = self.sessions.statuses(self.clock);
                 answer_later(reply, async {
                     let infos = statuses.await.into_iter().map(|status| status.info);
-                    Ok(Answer::Sessions(infos.collect()))
+                    TypedDaemonRequest::list_sessions().encode(&infos.collect())
                 });
             }
             DaemonRequest::CreateSession(label) if self.sessions.has_label(&label) => {
@@ -288,7 +293,9 @@ impl Daemon {
                 self.delete(session.id, reply, Ok(Answer::Done));
             }
             DaemonRequest::ImportSession(path, label) => self.import(reply.clone(), path, label)?,
-            DaemonRequest::Status => reply.send(Ok(Answer::Lines(self.status()))),
+            DaemonRequest::Status => {
+                reply.send(TypedDaemonRequest::status().encode(&self.status()))
+            }
             DaemonRequest::SettingsFile => {
                 answer_later(reply, settings_file::create(self.config.paths.settings()));
             }
@@ -301,13 +308,14 @@ impl Daemon {
             }
             DaemonRequest::Statistics => answer_later(reply, self.statistics()),
             DaemonRequest::ListTools => {
-                answer_later(reply, async move { Ok(Answer::Tools(tools.list().await)) });
+                answer_later(reply, async move {
+                    TypedDaemonRequest::list_tools().encode(&tools.list().await)
+                });
             }
             DaemonRequest::ToolUsage => {
-                answer_later(
-                    reply,
-                    async move { Ok(Answer::ToolLoads(tools.loads().await)) },
-                );
+                answer_later(reply, async move {
+                    TypedDaemonRequest::tool_usage().encode(&tools.loads().await)
+                });
             }
             DaemonRequest::ToolLog(tool) => answer_later(reply, async move {
                 let lines = tools.ask(|reply| ToolHostMessage::Log { tool, reply });
@@ -320,7 +328,7 @@ impl Daemon {
                 let answer = tools.ask(|reply| ToolHostMessage::Order { order, reply });
                 answer.await.ok_or_else(no_tools)?
             }),
-            _ => return Err(extension::unsupported()),
+            _ => return Err(ErrorMessage::misplaced()),
         }
         Ok(())
     }
@@ -509,28 +517,17 @@ impl Daemon {
             let (statuses, tools) = tokio::join!(statuses, tools.list());
             figures.sessions = statuses.into_iter().map(|it| it.statistics).collect();
             figures.tools = tools;
-            Ok(Answer::Figures(figures))
+            TypedDaemonRequest::statistics().encode(&figures)
         }
     }
 
-    fn status(&self) -> Vec<String> {
-        let seconds = self.clock.now().raw() / 1000;
-        let mut lines = vec![
-            format!("build {BUILD}"),
-            format!("process {}", std::process::id()),
-            format!("socket {}", self.config.paths.socket().display()),
-            format!("home {}", files::name_of(&self.config.paths.home_dir)),
-            format!("uptime {seconds} s"),
-            format!("sessions {}", self.sessions.count()),
-            format!("connections {}", self.connections.len()),
-        ];
-        lines.extend(self.handle.holders.as_ref().map(|_| "handover yes".into()));
-        lines.extend(
-            self.warnings()
-                .iter()
-                .map(|text| wording::status_line(text)),
-        );
-        lines
+    fn status(&self) -> DaemonStatus {
+        DaemonStatus {
+            process: std::process::id(),
+            socket: self.config.paths.socket().display().to_string(),
+            home: files::name_of(&self.config.paths.home_dir),
+            warnings: self.warnings(),
+        }
     }
 
     /// Stops the sessions, which keep their journals, then the tools, then the connections.

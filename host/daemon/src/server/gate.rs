@@ -3,7 +3,7 @@
 use std::io;
 
 use apex_replica::ids::Millis;
-use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_replica::protocol::{ErrorCode, ErrorMessage};
 use rustix::process::{Resource, getrlimit};
 
 use crate::clock::Clock;

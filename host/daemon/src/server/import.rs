@@ -4,7 +4,7 @@ use std::path::Path;
 
 use apex_replica::ids::{Incarnation, Millis, SessionId};
 use apex_replica::journal::{ExportError, Exported, salvage};
-use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_replica::protocol::{ErrorCode, ErrorMessage};
 use apex_replica::replica::authority::Authority;
 
 use crate::storage::journal::directory::Directory;

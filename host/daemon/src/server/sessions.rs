@@ -4,7 +4,7 @@ use apex_replica::ids::{Millis, SessionId};
 use apex_replica::limits;
 use apex_replica::model::registry::{Registry, RegistryOp};
 use apex_replica::protocol::event::{Event, Topic};
-use apex_replica::protocol::v2::{ErrorCode, ErrorMessage, SessionName};
+use apex_replica::protocol::{ErrorCode, ErrorMessage, SessionName};
 use apex_replica::small_map::SmallMap;
 use apex_replica::sort::Sort;
 use apex_replica::timeouts::Deadline;

@@ -4,9 +4,9 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use apex_config::{settings, settings_file};
-use apex_replica::protocol::v2::extension::TypedRequest;
-use apex_replica::protocol::v2::extension::typed::Lines;
-use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_replica::protocol::request::TypedDaemonRequest;
+use apex_replica::protocol::typed::Lines;
+use apex_replica::protocol::{ErrorCode, ErrorMessage};
 use apex_sys::private;
 use tokio::sync::oneshot;
 
@@ -36,7 +36,7 @@ pub(super) async fn create(path: PathBuf) -> Response {
         create_missing(&path)
     })
     .await?;
-    TypedRequest::settings_file().encode(&Lines(vec![name]))
+    TypedDaemonRequest::settings_file().encode(&Lines(vec![name]))
 }
 
 impl Writer {
@@ -65,7 +65,7 @@ impl Writer {
             }
             let result = run(failure, move || write(&file, &key, &value)).await;
             drop(turn);
-            result.and_then(|()| TypedRequest::keep_setting().encode(&()))
+            result.and_then(|()| TypedDaemonRequest::keep_setting().encode(&()))
         }
     }
 }

@@ -4,10 +4,8 @@
 //! costs time in which the socket is not read, so a viewer that floods delays only itself.
 
 use apex_replica::ids::{AttachmentId, ConnectionId, Millis, RequestId};
-use apex_replica::protocol::v2::adapter::NO_REPLY;
-use apex_replica::protocol::v2::extension::ClientFrame;
-use apex_replica::protocol::v2::{ErrorCode, ErrorMessage, ServerMessage};
 use apex_replica::protocol::wire::Frames;
+use apex_replica::protocol::{ClientMessage, ErrorCode, ErrorMessage, NO_REPLY, ServerMessage};
 use apex_replica::replica::viewer::{ViewerRequest, admit};
 use apex_replica::timeouts::Deadline;
 use tokio::io::AsyncReadExt as _;
@@ -63,7 +61,7 @@ impl Viewer {
         let late = Millis::new(Deadline::Handshake.scale(HANDSHAKE_TIMEOUT_MS));
         loop {
             let paid_len = frames.inflated_len().unwrap_or(0);
-            let frame = frames.next_client_frame();
+            let frame = frames.next_client();
             if let Some(len) = frames.inflated_len() {
                 self.queue.start_compressing();
                 // Compressed bytes cost as much as if they had been read.
@@ -96,7 +94,7 @@ impl Viewer {
     }
 
     /// Returns whether the viewer stays.
-    async fn handle(&mut self, frame: ClientFrame) -> Result<bool, ErrorMessage> {
+    async fn handle(&mut self, frame: ClientMessage) -> Result<bool, ErrorMessage> {
         match admit(frame) {
             Err(None) => {}
             Err(Some(refusal)) => self.queue.send(&refusal),

@@ -10,7 +10,7 @@
 //!    both in one message would release the leases before it could use them.
 
 use apex_replica::ids::ConnectionId;
-use apex_replica::protocol::v2::{AckMark, ClientMessage, ServerMessage};
+use apex_replica::protocol::{AckMark, ClientMessage, ServerMessage};
 use apex_replica::replica::authority::Output;
 
 /// Returns whether a message's effects may be delivered together with those of the next.

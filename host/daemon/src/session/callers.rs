@@ -2,7 +2,7 @@
 
 use apex_replica::ids::{AttachmentId, ConnectionId, RequestId, ViewId, WindowId};
 use apex_replica::model::records::WIN_INPUT;
-use apex_replica::protocol::v2::extension::cause::Cause;
+use apex_replica::protocol::cause::Cause;
 use apex_replica::small_map::SmallMap;
 
 use super::context::Context;

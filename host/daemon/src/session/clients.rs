@@ -9,11 +9,10 @@ use apex_replica::limits;
 use apex_replica::log::SharedRecord;
 use apex_replica::model::state::State;
 use apex_replica::model::state::snapshot::Snapshot;
-use apex_replica::protocol::v2::extension::feed::FeedRequest;
-use apex_replica::protocol::v2::{
-    AttachmentFigures, ErrorCode, ErrorMessage, ServerMessage, SessionInfo, Welcome,
+use apex_replica::protocol::feed::FeedRequest;
+use apex_replica::protocol::{
+    AttachmentFigures, ErrorCode, ErrorMessage, ServerMessage, SessionInfo, Welcome, wire,
 };
-use apex_replica::protocol::wire;
 use apex_replica::replica::authority::{Authority, Output};
 use apex_replica::replica::feed::Feed;
 use apex_replica::small_map::SmallMap;

@@ -3,8 +3,8 @@
 use apex_replica::ids::{AttachmentId, BufferId, SERVER, Shard, ViewId};
 use apex_replica::model::comparison::Mode;
 use apex_replica::model::proposal::Change;
-use apex_replica::protocol::v2::ErrorCode;
-use apex_replica::protocol::v2::extension::comparison::{Content, Show};
+use apex_replica::protocol::ErrorCode;
+use apex_replica::protocol::comparison::{Content, Show};
 use apex_replica::replica::windows::comparisons;
 
 use super::context::{Context, Then};
@@ -33,7 +33,7 @@ pub(super) fn show(ctx: &mut Context, reply: Reply, show: Show) {
     }
     ctx.compared.extend(comparing.buffers);
     ctx.settle();
-    let change = Change::compare(top(ctx), &comparing);
+    let change = Change::Compare(top(ctx), Box::new(comparing.clone()));
     ctx.propose_for(
         ctx.cause_of(&reply),
         change,
@@ -51,7 +51,7 @@ pub(super) fn close(ctx: &mut Context, reply: Reply, name: &str) {
         .state()
         .comparisons()
         .any(|it| it.ui == ui && it.description.name == name);
-    let change = Change::end_comparison(top(ctx), if has_own { ui } else { SERVER }, name);
+    let change = Change::EndComparison(top(ctx), if has_own { ui } else { SERVER }, name.into());
     ctx.propose_for(
         ctx.cause_of(&reply),
         change,
@@ -66,7 +66,7 @@ fn close_abandoned(ctx: &mut Context, name: &str) {
     for old in state.comparisons().filter(|it| it.description.name == name) {
         let is_attached = old.ui != SERVER && state.meta().attachments.contains_key(&old.ui);
         if is_attached && ctx.authority.connection_of(old.ui).is_none() {
-            let change = Change::end_comparison(top(ctx), old.ui, name);
+            let change = Change::EndComparison(top(ctx), old.ui, name.into());
             ctx.propose_then(vec![change], Then::Log("closing a comparison"));
         }
     }

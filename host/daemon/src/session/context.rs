@@ -9,9 +9,9 @@ use apex_replica::model::entry::MetaOp;
 use apex_replica::model::proposal::{Change, Outcome};
 use apex_replica::model::role::Role;
 use apex_replica::model::state::State;
+use apex_replica::protocol::cause::Cause;
 use apex_replica::protocol::event::Event;
-use apex_replica::protocol::v2::extension::cause::Cause;
-use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage, adapter};
+use apex_replica::protocol::{Answer, ErrorCode, ErrorMessage};
 use apex_replica::replica::authority::{Asker, Authority, Output};
 use apex_replica::replica::private;
 use apex_replica::stored::warning::Warning;
@@ -116,7 +116,7 @@ impl Context {
 
     /// Sends an event after the entries that have been published so far.
     pub(super) fn emit(&mut self, to: &Reply, event: Event) {
-        self.answer(to, adapter::encode(event));
+        self.answer(to, event.into_answer());
     }
 
     /// Returns whether a requester is still attached through the connection that it used.
@@ -272,7 +272,7 @@ impl Context {
 mod tests {
     use apex_replica::ids::{Incarnation, RequestId, Secret, SessionId};
     use apex_replica::model::entry::{ApplyLimits, AttachmentKind};
-    use apex_replica::protocol::v2::{ClientMessage, Hello, ServerMessage, SessionName, Takeover};
+    use apex_replica::protocol::{ClientMessage, Hello, ServerMessage, SessionName, Takeover};
     use apex_replica::replica::authority::Genesis;
     use apex_replica::replica::windows;
     use uuid::Uuid;

@@ -41,7 +41,7 @@ mod tests {
 
     use apex_replica::ids::{BufferId, SERVER, Seq, Shard};
     use apex_replica::model::entry::ChainHash;
-    use apex_replica::protocol::v2::ShardHash;
+    use apex_replica::protocol::ShardHash;
 
     use super::*;
     use crate::storage::disk::testing::TempDir;

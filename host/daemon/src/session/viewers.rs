@@ -6,9 +6,8 @@ use std::sync::Arc;
 
 use apex_replica::ids::{AttachmentId, ConnectionId};
 use apex_replica::log::SharedRecord;
-use apex_replica::protocol::v2::extension::presence::PresenceRequest;
-use apex_replica::protocol::v2::{ErrorMessage, ServerMessage};
-use apex_replica::protocol::wire;
+use apex_replica::protocol::presence::PresenceRequest;
+use apex_replica::protocol::{ErrorCode, ErrorMessage, ServerMessage, wire};
 use apex_replica::replica::viewer::{Redactor, ViewerRequest};
 
 use super::clients::frames;
@@ -97,7 +96,7 @@ impl Viewers {
 
     /// Closes every connection. The reason's text is left out, since it can name rescued files.
     pub(super) fn close_all(&mut self, reason: &ErrorMessage) {
-        let reason = if reason.is_daemon_stop() {
+        let reason = if reason.code == ErrorCode::Stopped {
             ErrorMessage::daemon_stop("the session returns with the next one")
         } else {
             ErrorMessage::new(reason.code, "the session has been closed")

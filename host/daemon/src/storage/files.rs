@@ -169,8 +169,8 @@ pub struct Known {
 pub enum GuardError {
     /// The file has changed since it was last read or written.
     #[error(
-        "{path} changed on disk since it was read ({}, {len} bytes now) and was not written; Get \
-         reads it, Put! overwrites it",
+        "{path} changed on disk since it was read ({}, {len} bytes now) and was not written; \
+         choose `Get` or `Put!`",
         match .old_len {
             Some(old_len) if old_len != .len => format!("{old_len} bytes then"),
             Some(_) | None => "its bytes differ".into(),
@@ -186,8 +186,8 @@ pub enum GuardError {
     },
     /// The file exists and was never read into the buffer.
     #[error(
-        "{0} already exists and was not written, because this window has not loaded it; Put! \
-         overwrites it"
+        "{0} already exists and was not written, because this window has not loaded it; \
+         `Put!` overwrites it"
     )]
     Exists(PathBuf),
     /// The file could not be checked.

@@ -6,9 +6,9 @@ use std::os::fd::OwnedFd;
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use apex_replica::protocol::v2::extension::TypedRequest;
-use apex_replica::protocol::v2::extension::terminal::Input;
-use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_replica::protocol::request::TypedTerminalRequest;
+use apex_replica::protocol::terminal::Input;
+use apex_replica::protocol::{Answer, ErrorCode, ErrorMessage};
 use apex_replica::stored::terminal::Position;
 use rustix::io::Errno;
 use rustix::process::Pid;
@@ -98,7 +98,7 @@ impl Keys {
             .fetch_or(!input.bytes.is_empty(), Ordering::Relaxed);
         self.note(&input.bytes);
         match self.accept(input.position, &input.bytes) {
-            Ok(()) if input.wants_reply => Some(TypedRequest::terminal_input().encode(&())),
+            Ok(()) if input.wants_reply => Some(TypedTerminalRequest::input().encode(&())),
             Ok(()) => None,
             Err(error) => Some(Err(ErrorMessage::new(ErrorCode::Limit, error.to_string()))),
         }

@@ -8,8 +8,8 @@ use std::os::fd::{BorrowedFd, OwnedFd};
 use std::path::PathBuf;
 use std::process::Child;
 
+use apex_replica::protocol::Run;
 use apex_replica::protocol::request::ToolTerminal;
-use apex_replica::protocol::v2::Run;
 use portable_pty::{CommandBuilder, PtySize, native_pty_system};
 use rustix::process::Pid;
 use serde::{Deserialize, Serialize};

@@ -5,7 +5,7 @@ use std::num::NonZeroU16;
 use std::path::Path;
 
 use apex_replica::model::access::{Access, AccessKind};
-use apex_replica::protocol::v2::extension::trust::Action;
+use apex_replica::protocol::trust::Action;
 use apex_replica::text::name::one_line;
 use serde::{Deserialize, Serialize};
 

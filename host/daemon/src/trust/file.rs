@@ -3,7 +3,7 @@
 use std::io;
 use std::path::{Component, Path, PathBuf};
 
-use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_replica::protocol::{ErrorCode, ErrorMessage};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -35,7 +35,7 @@ pub enum TrustError {
     NotListed(String),
     #[error("{0:?} is not a tool's name; see `apex tools`")]
     NotTool(String),
-    #[error("{0} is not trusted; run Trust to change that")]
+    #[error("{0} is not trusted; `Trust` changes that")]
     NotTrusted(PathBuf),
     #[error("{0:?} is not a host and a port; write it like api.example.org:443")]
     NotHost(String),

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 
-use apex_replica::protocol::v2::extension::timeline::{Action, PlannedStep};
+use apex_replica::protocol::timeline::{Action, PlannedStep};
 
 use super::undo::{FileStep, Undo};
 use crate::error::{Conflict, HistoryError, Result};

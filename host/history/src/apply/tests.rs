@@ -6,7 +6,7 @@ mod world;
 
 use std::collections::BTreeSet;
 
-use apex_replica::protocol::v2::extension::timeline::PlannedStep;
+use apex_replica::protocol::timeline::PlannedStep;
 use rand::prelude::*;
 
 use self::memory::{Fault, Memory};

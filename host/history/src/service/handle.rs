@@ -10,8 +10,8 @@ use apex_replica::ids::{AttachmentId, BufferId, Place};
 use apex_replica::journal::{Item, Kept};
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::state::State;
-use apex_replica::protocol::v2::Answer;
-use apex_replica::protocol::v2::extension::versions::VersionRequest;
+use apex_replica::protocol::Answer;
+use apex_replica::protocol::versions::VersionRequest;
 
 use super::keeper::Keeper;
 use super::{recorder, requests};

@@ -4,8 +4,8 @@ use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
 use apex_replica::ids::AttachmentId;
-use apex_replica::protocol::v2::Answer;
-use apex_replica::protocol::v2::extension::versions::{
+use apex_replica::protocol::Answer;
+use apex_replica::protocol::versions::{
     self, Contents, FileVersion, LABEL_LEN_MAX, ProjectChanges, SnapshotSummary,
     TypedVersionRequest, VersionRequest,
 };

@@ -9,8 +9,8 @@ use std::path::{Path, PathBuf};
 use std::sync::mpsc;
 
 use apex_replica::ids::AttachmentId;
-use apex_replica::protocol::v2::extension::typed::{Payload, Typed};
-use apex_replica::protocol::v2::extension::versions::{Contents, VersionRequest};
+use apex_replica::protocol::typed::{Payload, Typed};
+use apex_replica::protocol::versions::{Contents, VersionRequest};
 use apex_replica::stored::history::FileChange;
 
 use super::follower::EDITED;

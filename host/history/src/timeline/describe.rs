@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use apex_replica::protocol::v2::extension::timeline::{Operation, SnapshotSummary};
+use apex_replica::protocol::timeline::{Operation, SnapshotSummary};
 use jiff::tz::TimeZone;
 
 use super::recording::Begun;

@@ -1,8 +1,6 @@
 //! Deals with the operations that the previous daemon has left running, and finishes their jobs.
 
-use apex_replica::protocol::v2::extension::timeline::{
-    Action, Approval, Plan, PlannedStep, Reversal, TakenBack,
-};
+use apex_replica::protocol::timeline::{Action, Approval, Plan, PlannedStep, Reversal, TakenBack};
 use apex_replica::stored::history::{LineEdit, OperationKind, Remark};
 
 use super::commands::RunningCommand;

@@ -1,8 +1,6 @@
 //! Works out everything that taking back a period will do, to the files and to git's state.
 
-use apex_replica::protocol::v2::extension::timeline::{
-    Action, OnConflict, PlannedStep, Preview, Reversal,
-};
+use apex_replica::protocol::timeline::{Action, OnConflict, PlannedStep, Preview, Reversal};
 use apex_replica::stored::history::Remark;
 
 use super::preview;

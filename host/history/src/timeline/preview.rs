@@ -1,6 +1,6 @@
 //! Puts the steps of a plan into the form in which clients see them.
 
-use apex_replica::protocol::v2::extension::timeline::{Action, PlannedStep, Preview};
+use apex_replica::protocol::timeline::{Action, PlannedStep, Preview};
 use apex_replica::sort::Sort as _;
 use apex_replica::stored::history::Remark;
 

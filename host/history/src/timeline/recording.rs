@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use apex_replica::protocol::v2::extension::timeline::Plan;
+use apex_replica::protocol::timeline::Plan;
 use apex_replica::stored::history::OperationKind;
 
 use super::capture::{Capture, Copies};

@@ -1,6 +1,6 @@
 //! Works out what a period has done to git's state, and whether that can be taken back.
 
-use apex_replica::protocol::v2::extension::timeline::{OnConflict, Reversal};
+use apex_replica::protocol::timeline::{OnConflict, Reversal};
 
 use super::project::Project;
 use crate::apply::git::commits::RemovedCommits;

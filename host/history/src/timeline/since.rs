@@ -1,7 +1,7 @@
 //! Lists the files that differ from a mark or a time, as versions that buffers can be given.
 
-use apex_replica::protocol::v2::extension::timeline::Since;
-use apex_replica::protocol::v2::extension::versions::{ProjectChanges, VersionRequest};
+use apex_replica::protocol::timeline::Since;
+use apex_replica::protocol::versions::{ProjectChanges, VersionRequest};
 use apex_replica::stored::history::{FileChange, Remark};
 
 use super::capture::Copies;

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use apex_replica::protocol::v2::extension::timeline::{
+use apex_replica::protocol::timeline::{
     Action, Approval, OnConflict, Operation, PlannedStep, Preview, Reversal, TakenBack,
 };
 use apex_replica::stored::history::{OperationKind, Remark};

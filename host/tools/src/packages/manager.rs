@@ -5,7 +5,7 @@
 use std::path::{Path, PathBuf};
 
 use apex_daemon::trust;
-use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_replica::protocol::{ErrorCode, ErrorMessage};
 
 use super::grant_history::{self, Granted};
 use super::install::{InstallError, Installed};

@@ -16,7 +16,7 @@ use std::path::{Path, PathBuf};
 
 use apex_daemon::config::Paths;
 use apex_oci::{Source, Transfer};
-use apex_replica::protocol::v2::extension::catalogue::ListedTool;
+use apex_replica::protocol::catalogue::ListedTool;
 use apex_sys::file::read_bounded;
 
 use self::catalogue::{Catalogues, Offer, check_name};

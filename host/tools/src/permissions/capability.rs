@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use apex_replica::protocol::v2::wording::OPTIONAL_MARK;
+use apex_replica::protocol::wording::OPTIONAL_MARK;
 use apex_replica::text::wildcard;
 use apex_wasi::network::{self, Endpoint};
 

@@ -2,7 +2,7 @@
 
 use std::borrow::Borrow;
 
-use apex_replica::protocol::v2::wording::OPTIONAL_MARK;
+use apex_replica::protocol::wording::OPTIONAL_MARK;
 
 use super::capability::{ASK, Cap, HERE, OPEN_PROJECT, Permission, TRUSTED_PROJECT};
 use super::programs::{command_line, inherited};

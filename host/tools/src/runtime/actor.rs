@@ -28,7 +28,6 @@ use std::time::Duration;
 
 use apex_daemon::channels::tool_channel::Port;
 use apex_replica::model::entry::Exec;
-use apex_replica::protocol::v2::ToolInfo;
 use apex_replica::timeouts::Deadline;
 use tokio::time::{Instant, sleep, sleep_until};
 
@@ -167,7 +166,8 @@ impl<'a> Actor<'a> {
         let (Some(sleeper), Some(port)) = (Sleeper::of(self.config), &self.port) else {
             return Ok(None);
         };
-        self.config.set_phase(Phase::Asleep, ToolInfo::ASLEEP_NOTE);
+        self.config
+            .set_phase(Phase::Asleep, "asleep until it is needed");
         sleeper
             .sleep(
                 &mut self.connection,

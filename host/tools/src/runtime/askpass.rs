@@ -12,9 +12,8 @@ use apex_daemon::channels::tool_channel::Channel;
 use apex_daemon::lock::lock;
 use apex_replica::bytes::Bytes;
 use apex_replica::ids::{AttachmentId, RequestId};
-use apex_replica::protocol::features::Feature;
-use apex_replica::protocol::v2::extension::channel::{ToTool, ToUi};
-use apex_replica::protocol::v2::extension::overlay::{Event, SecretQuestion, Update};
+use apex_replica::protocol::channel::{ToTool, ToUi};
+use apex_replica::protocol::overlay::{Event, SecretQuestion, Update};
 use apex_sys::askpass::{self, QUESTION_LEN_MAX, is_echoed};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::UnixListener;
@@ -161,8 +160,7 @@ impl Server {
 
         // The UI may have reconnected since the last question.
         drop(self.answers.try_recv());
-        let features = self.asker.channel.features(self.asker.ui?)?;
-        if !features.has(Feature::Secrets) {
+        if !self.asker.channel.is_subscribed(self.asker.ui?) {
             return None;
         }
         self.send(Update::Secret(SecretQuestion {

@@ -6,7 +6,7 @@ use apex_replica::ids::{AttachmentId, ViewId, WindowId};
 use apex_replica::model::comparison::Comparison;
 use apex_replica::model::entry::Exec;
 use apex_replica::model::state::State;
-use apex_replica::protocol::v2::extension::call::{Origin, SelectionList};
+use apex_replica::protocol::call::{Origin, SelectionList};
 use apex_replica::text::Span;
 
 use super::bindings::wit::comparisons::Place;

@@ -38,8 +38,7 @@ pub(super) fn convert(
     let mut len = 0;
     for change in changes {
         let change = builder.convert(change)?;
-        len += postcard::serialized_size(&change)
-            .expect("a change always encodes");
+        len += postcard::serialized_size(&change).expect("a change always encodes");
         // A leader has a lower limit for what it appends, and layers are appended whole.
         let most = match change {
             Change::Annotate { .. } => apex_replica::limits::PROPOSAL_LEN_MAX,
@@ -255,7 +254,7 @@ impl Builder<'_> {
             return Err(Code::NotFound.error(format!("there is no file {path}")));
         }
         if options.contains(JumpOptions::KEEP_FOCUS) {
-            return Ok(Change::open_beside(path, &address));
+            return Ok(Change::OpenBeside { path, address });
         }
         Ok(Change::Open { path, address })
     }
@@ -340,14 +339,14 @@ pub(super) fn kinds(changes: &[Change]) -> Vec<&'static str> {
 
 const fn kind(change: &Change) -> &'static str {
     match change {
-        Change::Edit { .. } => "edit",
+        Change::Edit { .. } | Change::JoinGroup(..) => "edit",
         Change::Select { .. } => "select",
         Change::Show { .. } => "show",
         Change::Annotate { .. } => "annotate",
         Change::Board { .. } => "board",
         Change::Append { .. } => "errors",
         Change::TagSegment { .. } => "tag-segment",
-        Change::Open { .. } => "open",
+        Change::Open { .. } | Change::OpenBeside { .. } => "open",
         Change::Put { .. } => "put",
         Change::GetIfClean(_) => "get-if-clean",
         Change::Close(_) => "close",
@@ -356,6 +355,12 @@ const fn kind(change: &Change) -> &'static str {
         Change::Name { .. } => "name",
         Change::Undo { .. } => "undo",
         Change::Redo { .. } => "redo",
+        Change::Dock(..) => "panel",
+        Change::OpenConsole(..) => "console",
+        Change::Set(..) => "setting",
+        Change::Unload(_) => "unload",
+        Change::Compare(..) | Change::EndComparison(..) => "comparison",
+        Change::AddTerminal(..) => "terminal",
     }
 }
 

@@ -32,13 +32,11 @@ use apex_replica::model::proposal::{Change, Landed};
 use apex_replica::model::records::{ANSWERS_OFFERS, TOOL_STARTED};
 use apex_replica::model::state::State;
 use apex_replica::model::tool::Launch;
-use apex_replica::protocol::features::Features;
+use apex_replica::protocol::call::Origin;
+use apex_replica::protocol::channel::{ToTool, ToUi};
 use apex_replica::protocol::request::{FileRequest, Request};
-use apex_replica::protocol::v2::adapter::NO_REPLY;
-use apex_replica::protocol::v2::extension::call::Origin;
-use apex_replica::protocol::v2::extension::channel::{ToTool, ToUi};
-use apex_replica::protocol::v2::{
-    Answer, ClientMessage, ErrorCode, ErrorMessage, ServerMessage, Welcome,
+use apex_replica::protocol::{
+    Answer, ClientMessage, ErrorCode, ErrorMessage, NO_REPLY, ServerMessage, Welcome,
 };
 use apex_replica::text::Span;
 use apex_replica::text::edit::Splice;
@@ -249,7 +247,7 @@ impl Player {
         let uis = attachments.filter(|(_, it)| it.kind == AttachmentKind::Ui);
         let uis: Vec<_> = uis.map(|(id, _)| *id).collect();
         for ui in uis.iter().filter(|ui| !channel.is_subscribed(**ui)) {
-            channel.subscribe(*ui, SendQueue::new(), RequestId::default(), Features::ALL);
+            channel.subscribe(*ui, SendQueue::new(), RequestId::default());
         }
         let viewports = state.windows().filter_map(|(window, _)| {
             let buffer = state.buffer_of(ViewId::Body(window))?;
@@ -404,6 +402,7 @@ impl Player {
                 format!("tag {} {name} {text:?}", body.unwrap_or_default())
             }
             Change::Open { path, address } => format!("open {path}:{address}"),
+            Change::OpenBeside { path, address } => format!("open {path}:{address} beside"),
             Change::Put { buffer, .. } => format!("put {}", named(*buffer)),
             Change::GetIfClean(buffer) => format!("get {}", named(*buffer)),
             Change::Show { buffer, address } => format!("show {}:{address}", named(*buffer)),

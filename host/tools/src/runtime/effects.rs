@@ -9,7 +9,7 @@ use apex_replica::model::access::Access;
 use apex_replica::model::entry::MetaOp;
 use apex_replica::model::proposal::Change;
 use apex_replica::model::records::Setting;
-use apex_replica::protocol::v2::extension::call::Step;
+use apex_replica::protocol::call::Step;
 
 use super::consoles;
 use crate::permissions::follow::Patterns;

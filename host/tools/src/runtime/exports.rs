@@ -1,6 +1,6 @@
 //! The interfaces that a component exports, and the callbacks that the host makes through them.
 
-use apex_replica::protocol::v2::extension::overlay::Event;
+use apex_replica::protocol::overlay::Event;
 use apex_wasi::data::Data;
 use wasmtime::Store;
 use wasmtime::component::{ComponentExportIndex, Instance, InstancePre};

@@ -6,11 +6,8 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use apex_daemon::channels::tool_channel::Channel;
 use apex_replica::ids::{AttachmentId, RequestId};
 use apex_replica::model::entry::Exec;
-use apex_replica::protocol::features::{Feature, Features};
-use apex_replica::protocol::v2::extension::channel::{ToTool, ToUi};
-use apex_replica::protocol::v2::extension::overlay::{
-    Choice, CompletionRequest, Event, Item, Obstacle, Picker, ToolQuestion, Update,
-};
+use apex_replica::protocol::channel::{ToTool, ToUi};
+use apex_replica::protocol::overlay::{CompletionRequest, Event, Obstacle, ToolQuestion, Update};
 
 use super::bindings::{Code, Result};
 
@@ -38,8 +35,6 @@ pub(super) struct Dialog {
     pub(super) generation: u64,
     pub(super) item_count: usize,
     pub(super) items_len: usize,
-    /// Whether it is a picker in place of an offer, whose first item is not one of the tool's.
-    starts_with_cancel: bool,
 }
 
 /// A completion request, under the id that the tool knows.
@@ -61,7 +56,6 @@ struct HoverIds {
 pub(super) struct Command {
     call: u64,
     pub(super) ui: AttachmentId,
-    pub(super) features: Features,
     /// The id by which the UI knows it.
     pub(super) request: Option<RequestId>,
     /// Taken when the command finishes.
@@ -84,18 +78,11 @@ pub(super) struct Overlays {
 }
 
 impl Overlays {
-    /// Notes a command that a UI with these features has run.
-    pub(super) fn begin_command(
-        &mut self,
-        name: &str,
-        exec: &Exec,
-        request: Option<RequestId>,
-        features: Features,
-    ) {
+    /// Notes a command that a UI has run.
+    pub(super) fn begin_command(&mut self, name: &str, exec: &Exec, request: Option<RequestId>) {
         self.commands.push_front(Command {
             call: exec.id.raw(),
             ui: exec.asked_by,
-            features,
             request,
             name: Some(name.into()),
         });
@@ -111,10 +98,10 @@ impl Overlays {
         found.ok_or_else(|| Code::NotFound.error("this needs a command that was run in a UI"))
     }
 
-    /// Passes a command's error to its UI. Returns false if no UI that understands this ran it.
+    /// Passes a command's error to its UI. Returns false if no UI ran it.
     pub(super) fn block(&mut self, call: u64, error: &str, obstacle: Obstacle) -> bool {
         let mut commands = self.commands.iter();
-        let found = commands.find(|it| it.call == call && it.features.has(obstacle.feature()));
+        let found = commands.find(|it| it.call == call);
         let Some((ui, name)) = found.and_then(|it| Some((it.ui, it.name.clone()?))) else {
             return false;
         };
@@ -159,40 +146,9 @@ impl Overlays {
 
     /// Offers a command's next steps, and gives the question its id.
     pub(super) fn offer(&mut self, call: u64, question: ToolQuestion) -> Result<u64> {
-        let &Command { ui, features, .. } = self.command(call)?;
-        if features.has(Feature::Offers) {
-            return self.open(call, None, |id| {
-                Update::Offer(ToolQuestion { id, ..question })
-            });
-        }
-
-        // An older UI has only pickers. Cancel comes first, because Enter may be typed ahead.
-        let picker = Picker {
-            title: question.title,
-            directory: "/".into(),
-            ..Picker::default()
-        };
-        let item = |label: String, detail: &str| Item {
-            label,
-            detail: detail.into(),
-            location: None,
-        };
-        let summary = question.detail.lines().next().unwrap_or_default();
-        let mut items = vec![item("Cancel".into(), "")];
-        items.extend(question.choices.into_iter().map(|step| item(step, summary)));
-
-        let id = self.open(call, None, |id| Update::Picker(id, picker))?;
-        self.dialogs
-            .entry(ui)
-            .and_modify(|dialog| dialog.starts_with_cancel = true);
-        let items = Update::Items {
-            id,
-            generation: 0,
-            items,
-            is_done: true,
-        };
-        self.push(Some(ui), items)?;
-        Ok(id)
+        self.open(call, None, |id| {
+            Update::Offer(ToolQuestion { id, ..question })
+        })
     }
 
     pub(super) fn dialog(&self, id: u64) -> Result<(AttachmentId, Dialog)> {
@@ -218,8 +174,7 @@ impl Overlays {
 
     /// Queues an update until the tool's call has returned.
     pub(super) fn push(&mut self, ui: Option<AttachmentId>, update: Update) -> Result {
-        let len = postcard::serialized_size(&update)
-            .unwrap_or(usize::MAX);
+        let len = postcard::serialized_size(&update).unwrap_or(usize::MAX);
         if len > UPDATE_LEN_MAX {
             return Err(Code::Limit.error("at most 3 MiB of items at once"));
         }
@@ -280,9 +235,7 @@ impl Overlays {
             }
             Event::Picked(id, _) | Event::Submitted(id, _) | Event::Cancelled(id) => {
                 self.dialogs.get(&ui).filter(|dialog| dialog.id == *id)?;
-                if self.dialogs.remove(&ui)?.starts_with_cancel {
-                    return Some(without_cancel(event));
-                }
+                self.dialogs.remove(&ui);
             }
             Event::Complete(for_tool) => {
                 let (id, request) = (next_id(), *for_tool);
@@ -305,66 +258,5 @@ impl Overlays {
             Event::Highlight(..) => return None,
         }
         Some(event)
-    }
-}
-
-/// Turns the answer to a picker that starts with Cancel into one about the remaining items.
-fn without_cancel(event: Event) -> Event {
-    let Event::Picked(id, choice) = event else {
-        return event;
-    };
-    match choice.index.and_then(|index| index.checked_sub(1)) {
-        None => Event::Cancelled(id),
-        index => Event::Picked(id, Choice { index, ..choice }),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn an_older_ui_gets_an_offer_as_a_picker_in_which_enter_cancels() {
-        let ui = AttachmentId::new(1);
-        let picked = |id, index| {
-            let index = Some(index);
-            Event::Picked(
-                id,
-                Choice {
-                    index,
-                    ..Choice::default()
-                },
-            )
-        };
-
-        for (row, step) in [(0, None), (2, Some(1))] {
-            let mut overlays = Overlays::default();
-            overlays.commands.push_front(Command {
-                call: 7,
-                ui,
-                features: Features::SECOND_RELEASE,
-                request: None,
-                name: None,
-            });
-            let question = ToolQuestion {
-                id: 0,
-                title: "Diverged".into(),
-                detail: String::new(),
-                choices: vec!["Pull".into(), "Force".into()],
-            };
-            let id = overlays.offer(7, question).unwrap();
-            let [(_, Update::Picker(..)), (_, Update::Items { items, .. })] = &overlays.outbox[..]
-            else {
-                panic!("{:?}", overlays.outbox);
-            };
-            let labels = Vec::from_iter(items.iter().map(|item| &item.label));
-            assert_eq!(labels, ["Cancel", "Pull", "Force"]);
-
-            let event = overlays.receive(ui, &ToTool::Overlay(ui, picked(id, row)));
-            assert_eq!(
-                event,
-                Some(step.map_or(Event::Cancelled(id), |step| picked(id, step)))
-            );
-        }
     }
 }

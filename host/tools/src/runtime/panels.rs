@@ -24,7 +24,7 @@ use apex_replica::model::panel::{Dock, Docking};
 use apex_replica::model::proposal::Change;
 use apex_replica::model::records::Codec as _;
 use apex_replica::model::state::State;
-use apex_replica::protocol::v2::extension::call::SelectionList;
+use apex_replica::protocol::call::SelectionList;
 
 use self::past::Past;
 use self::rows::PlacedRow;
@@ -269,8 +269,7 @@ impl Panel {
         {
             let mut docking = Docking::new(&self.name, dock);
             (docking.current, docking.takes_focus) = (current.map(|it| it as u64), takes_focus);
-            let base = state.buffer(top).map(Buffer::version);
-            changes.push(Change::dock(top, base.unwrap_or_default(), docking));
+            changes.push(Change::Dock(top, docking.into()));
         }
         if changes.is_empty() && self.undecided.is_empty() {
             self.goal = Goal::Keep;

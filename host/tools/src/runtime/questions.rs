@@ -2,7 +2,7 @@
 
 use apex_daemon::channels::tool_channel::Channel;
 use apex_replica::ids::AttachmentId;
-use apex_replica::protocol::v2::extension::channel::{ToUi, ToolQuestion};
+use apex_replica::protocol::channel::{ToUi, ToolQuestion};
 
 use super::bindings::{Result, check_limit};
 use super::side_event::{BatchItem, SideEvent};

@@ -17,7 +17,7 @@ use apex_replica::ids::{Seq, Shard};
 use apex_replica::log::SharedRecord;
 use apex_replica::model::entry::ChainHash;
 use apex_replica::model::state::{ApplyError, State};
-use apex_replica::protocol::v2::ShardHash;
+use apex_replica::protocol::ShardHash;
 use apex_replica::stored::Mark;
 use tokio::sync::Notify;
 

@@ -10,17 +10,18 @@ use apex_daemon::channels::reply;
 use apex_daemon::channels::tool_port::ToolPort;
 use apex_replica::ids::{RequestId, TermId, Version};
 use apex_replica::model::decoration::{Diagnostic, Severity};
-use apex_replica::protocol::event::Topic;
+use apex_replica::protocol::event::TypedTopic;
+use apex_replica::protocol::exec::Packet;
 use apex_replica::protocol::request::{
-    FileRequest, Request, TerminalRequest, ToolRequest, ToolTerminalReply,
+    Request, TerminalRequest, ToolRequest, ToolTerminalReply, TypedFileRequest,
+    TypedTerminalRequest, TypedToolRequest,
 };
-use apex_replica::protocol::v2::extension::exec::Packet;
-use apex_replica::protocol::v2::extension::timeline::{
+use apex_replica::protocol::timeline::{
     ChangedFile, ChangedTexts, Operation, SnapshotSummary, TakenBack, Timeline,
 };
-use apex_replica::protocol::v2::extension::typed::{AnswerCodec, Payload};
-use apex_replica::protocol::v2::extension::versions::{Contents, FileVersion};
-use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_replica::protocol::typed::{AnswerCodec, Payload};
+use apex_replica::protocol::versions::{Contents, FileVersion};
+use apex_replica::protocol::{Answer, ErrorCode, ErrorMessage};
 use apex_replica::stored::history::LineEdit;
 use tokio::sync::{Notify, Semaphore, mpsc, oneshot};
 
@@ -298,7 +299,7 @@ impl Requests {
             Pending::Terminal(task) => {
                 if let Ok(answer) = &answer
                     && let Ok(ToolTerminalReply::Started(term, _)) =
-                        TerminalRequest::OPEN_FOR_TOOL_CODEC.decode(answer)
+                        TypedTerminalRequest::open_for_tool().decode(answer)
                 {
                     self.terminals.insert(term);
                 }
@@ -307,7 +308,7 @@ impl Requests {
             }
             Pending::LineEdits(ids) => {
                 // A replay answers without a list.
-                let decode = |answer| FileRequest::EDIT_LINES_CODEC.decode(&answer);
+                let decode = |answer| TypedFileRequest::edit_lines().decode(&answer);
                 let failures = answer.map(|answer| decode(answer).unwrap_or_default());
                 for (index, id) in ids.drain(..).enumerate() {
                     let failure = failures.as_ref().map_or_else(Some, |all| all.get(&index));
@@ -428,7 +429,7 @@ fn response(answer: &Answer) -> Result<Response> {
 }
 
 fn held_put(answer: &Answer) -> Option<HeldPut> {
-    let (id, buffer, version) = Topic::SAVES_CODEC.decode(answer).ok()?;
+    let (id, buffer, version) = TypedTopic::saves().decode(answer).ok()?;
     Some(HeldPut {
         id,
         buffer: buffer.raw(),
@@ -438,7 +439,7 @@ fn held_put(answer: &Answer) -> Option<HeldPut> {
 
 pub(super) fn diagnostics(answer: &Answer) -> Vec<(Diagnostic, Version)> {
     // A replay has none, and answers without a list.
-    ToolRequest::DIAGNOSTICS_OF_CODEC
+    TypedToolRequest::diagnostics_of()
         .decode(answer)
         .unwrap_or_default()
 }
@@ -512,7 +513,7 @@ fn convert(failure: ErrorMessage) -> Error {
         ErrorCode::NotFound => Code::NotFound,
         ErrorCode::Limit => Code::Limit,
         ErrorCode::Denied => Code::Refused,
-        ErrorCode::Retry => Code::Retry,
+        ErrorCode::Retry | ErrorCode::Stopped => Code::Retry,
         _ => Code::Failed,
     };
     code.error(failure.message)

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use apex_daemon::channels::tool_channel::Channel;
 use apex_replica::ids::AttachmentId;
-use apex_replica::protocol::v2::extension::channel::{StatusSegment, ToUi};
+use apex_replica::protocol::channel::{StatusSegment, ToUi};
 
 use super::bindings::{Result, check_limit};
 

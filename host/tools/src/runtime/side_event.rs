@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use apex_replica::ids::{AttachmentId, BufferId};
 use apex_replica::model::access::Access;
-use apex_replica::protocol::v2::extension::overlay::HoverRequest;
+use apex_replica::protocol::overlay::HoverRequest;
 
 use super::bindings::Entry;
 use super::bindings::exports::trust_events::TrustScope;

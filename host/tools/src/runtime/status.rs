@@ -5,6 +5,7 @@ use std::sync::{Arc, Mutex, OnceLock};
 
 use apex_daemon::lock::lock;
 use apex_replica::ids::AttachmentId;
+use apex_replica::protocol::RunState;
 
 /// In rising order of importance, for a tool that runs in several sessions.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -19,12 +20,13 @@ pub(super) enum Phase {
 }
 
 impl Phase {
-    pub(super) const fn name(self) -> &'static str {
+    pub(super) const fn state(self) -> RunState {
         match self {
-            Self::Asleep | Self::Running => "running",
-            Self::Starting => "starting",
-            Self::Restarting => "restarting",
-            Self::Failed => "failed",
+            Self::Asleep => RunState::Asleep,
+            Self::Running => RunState::Running,
+            Self::Starting => RunState::Starting,
+            Self::Restarting => RunState::Restarting,
+            Self::Failed => RunState::Failed,
         }
     }
 }

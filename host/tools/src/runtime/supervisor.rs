@@ -29,7 +29,7 @@ use apex_daemon::trust::TrustStore;
 use apex_replica::ids::ConnectionId;
 use apex_replica::model::meta::Meta;
 use apex_replica::model::records::TOOLS_UNLISTED;
-use apex_replica::protocol::v2::{ServerMessage, ToolInfo};
+use apex_replica::protocol::{ServerMessage, ToolInfo};
 use apex_replica::timeouts::Deadline;
 use apex_sys::allocator;
 use tokio::runtime::{Handle, Runtime, RuntimeFlavor};
@@ -482,7 +482,7 @@ impl Supervisor {
 
         let row = |tool: Report<'_>| {
             let mut row = tool.row(self.reports());
-            row.note_roles(&declarations::held_roles(&tool, &published, &sessions));
+            row.roles = declarations::held_roles(&tool, &published, &sessions);
             row
         };
         let strays = self

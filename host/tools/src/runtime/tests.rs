@@ -21,7 +21,7 @@ use apex_replica::ids::{
 };
 use apex_replica::model::entry::SaveCause;
 use apex_replica::model::proposal::{Change, Landed, Proposal};
-use apex_replica::protocol::v2::{ClientMessage, ServerMessage, ToolInfo, ToolOrder, Welcome};
+use apex_replica::protocol::{ClientMessage, ServerMessage, ToolInfo, ToolOrder, Welcome};
 use apex_replica::text::Span;
 use apex_replica::text::edit::Splice;
 use tokio::sync::{Semaphore, mpsc, oneshot};
@@ -46,7 +46,7 @@ struct Bench {
     /// Proposals that came and were not taken.
     proposals: Vec<(ConnectionId, Proposal)>,
     detached: Vec<ConnectionId>,
-    hash_marks: Vec<Vec<apex_replica::protocol::v2::ShardHash>>,
+    hash_marks: Vec<Vec<apex_replica::protocol::ShardHash>>,
 }
 
 impl Drop for Bench {
@@ -255,7 +255,7 @@ impl Bench {
     }
 
     async fn until_state(&mut self, name: &str, state: &str) -> ToolInfo {
-        self.until(name, |tool| tool.state == state).await
+        self.until(name, |tool| tool.state.name() == state).await
     }
 
     async fn until_note(&mut self, name: &str, part: &str) -> ToolInfo {
@@ -286,7 +286,7 @@ impl Bench {
 }
 
 fn is_well(tool: &ToolInfo) -> bool {
-    tool.state == "running" && tool.note.is_empty()
+    tool.state.name() == "running" && tool.note.is_empty()
 }
 
 #[track_caller]
@@ -350,7 +350,9 @@ async fn a_trapping_a_looping_and_a_hoarding_tool_leave_their_neighbour_alone() 
     let mut waiting = std::collections::BTreeMap::new();
     while waiting.len() < 3 {
         let tools = bench.handle.list().await;
-        let waits = tools.into_iter().filter(|tool| tool.state == "restarting");
+        let waits = tools
+            .into_iter()
+            .filter(|tool| tool.state.name() == "restarting");
         waiting.extend(waits.map(|tool| (tool.name, tool.note)));
         tokio::time::sleep(POLL).await;
     }
@@ -364,7 +366,8 @@ async fn a_trapping_a_looping_and_a_hoarding_tool_leave_their_neighbour_alone() 
             note.contains(what) && note.contains("restarting"),
             "{name}: {note}"
         );
-        let is_over = |tool: &ToolInfo| tool.state == "running" && tool.note.contains("skipped");
+        let is_over =
+            |tool: &ToolInfo| tool.state.name() == "running" && tool.note.contains("skipped");
         let tool = bench.until(name, is_over).await;
         assert_eq!(tool.restarts, 2, "{name}: {}", tool.note);
         assert_note(&tool, what);
@@ -379,7 +382,7 @@ async fn a_replaced_file_waits_and_a_broken_one_is_listed_while_the_old_one_runs
     let path = bench.plugin("tidy.wasm");
     fs::write(&path, b"garbage").unwrap();
     let is_kept =
-        |tool: &ToolInfo| tool.state == "running" && tool.note.contains("cannot be loaded");
+        |tool: &ToolInfo| tool.state.name() == "running" && tool.note.contains("cannot be loaded");
     let tool = bench.until("tidy", is_kept).await;
     assert_note(&tool, "not a WebAssembly component");
     fs::write(&path, &good[..good.len() / 2]).unwrap();
@@ -390,7 +393,7 @@ async fn a_replaced_file_waits_and_a_broken_one_is_listed_while_the_old_one_runs
     // The same component with an empty custom section behind it: other bytes.
     fs::write(&path, [good.as_slice(), &[0, 2, 1, b'x']].concat()).unwrap();
     let tool = bench.until_note("tidy", "changed since the grant").await;
-    assert_eq!(tool.state, "running");
+    assert_eq!(tool.state.name(), "running");
     bench.order(ToolOrder::Grant, "tidy").await.unwrap();
     bench.until("tidy", is_well).await;
     while bench.attached.len() < 2 || bench.detached.is_empty() {
@@ -463,7 +466,7 @@ async fn a_tool_that_ends_six_times_is_given_up_and_followed_no_more() {
     // It ends twice on each put, whose entry is skipped then.
     for restarts in [2, 4] {
         bench.put();
-        let is_back = |tool: &ToolInfo| tool.state == "running" && tool.restarts == restarts;
+        let is_back = |tool: &ToolInfo| tool.state.name() == "running" && tool.restarts == restarts;
         bench.until("trap", is_back).await;
     }
     bench.put();
@@ -481,7 +484,7 @@ async fn a_tool_that_ends_six_times_is_given_up_and_followed_no_more() {
     bench.until_left(1).await;
     bench.order(ToolOrder::Reload, "trap").await.unwrap();
     bench.until_subscription(Some(2)).await;
-    let is_anew = |tool: &ToolInfo| tool.state == "running" && tool.restarts == 0;
+    let is_anew = |tool: &ToolInfo| tool.state.name() == "running" && tool.restarts == 0;
     bench.until("trap", is_anew).await;
 }
 

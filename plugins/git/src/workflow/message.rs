@@ -191,7 +191,7 @@ pub fn committing_prepared(at: &Repository, settings: &Settings, text: &str) -> 
 }
 
 pub fn nothing_staged() -> Outcome {
-    fail("nothing is staged; use Stage or StageHunk")
+    fail("nothing is staged; choose `Stage` or `StageHunk`")
 }
 
 /// Returns a new message without the template's comments.

@@ -160,7 +160,9 @@ pub fn check_resolved(status: &Status) -> Outcome<()> {
 /// Saves a buffer and waits for the write, which a proposal would only start.
 async fn put(buffer: &BufferInfo) -> Result {
     if is_outdated(buffer) {
-        return Err(Error::failed("it changed on disk; run Get or Merge first"));
+        return Err(Error::failed(
+            "it changed on disk; choose `Get` or `Merge` first",
+        ));
     }
     let window = session::windows()
         .into_iter()

@@ -228,7 +228,7 @@ impl Plan {
             match outcome {
                 Ok(summary) => {
                     logged(notice(Level::Info, &format!("imports: {summary}")));
-                    answer = answer.map(|_| "updated imports; Putall saves them".into());
+                    answer = answer.map(|_| "updated imports; choose `Putall`".into());
                 }
                 Err(error) => {
                     let message = format!("imports were not updated: {}", error.message);

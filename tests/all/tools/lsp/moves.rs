@@ -44,7 +44,7 @@ fn the_edits_follow_a_move_and_keep_unsaved_text() {
     assert!(!received(&home).contains(DID));
 
     let printed = window.exec("RenameFile new.x");
-    assert_eq!(printed, "updated imports; Putall saves them\n");
+    assert_eq!(printed, "updated imports; choose `Putall`\n");
     let moved = Window::open(&home, "new.x");
     assert_eq!(moved.text(), "one moved\nthree\nunsaved");
     assert_eq!(Window::open(&home, "b.x").text(), "one moved\nthree\n");

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use apex_core::ids::{AttachmentId, SERVER, Shard};
 use apex_core::model::entry::Body;
 use apex_core::model::state::State;
-use apex_core::protocol::v2::ShardHash;
+use apex_core::protocol::ShardHash;
 
 use super::failure::{Failure, hold};
 use super::logs::Logs;

@@ -8,7 +8,7 @@ use apex_core::ids::{AttachmentId, Epoch, Place, ProposalId, SERVER, Shard};
 use apex_core::journal::{Checkpoint, Item, Marks, Reserved};
 use apex_core::log::Record;
 use apex_core::model::entry::{MetaOp, Op};
-use apex_core::protocol::v2::ServerMessage;
+use apex_core::protocol::ServerMessage;
 
 use super::failure::{Failure, hold};
 

@@ -6,7 +6,7 @@ use apex_core::bytes::Bytes;
 use apex_core::ids::{AttachmentId, ConnectionId, Epoch, SERVER, Shard};
 use apex_core::log::{Record, SharedRecord};
 use apex_core::model::entry::{AttachmentKind, ChainHash, MetaOp, Op};
-use apex_core::protocol::v2::{AckMark, ServerMessage};
+use apex_core::protocol::{AckMark, ServerMessage};
 use apex_core::stored::{self, Mark};
 
 use super::failure::{Failure, hold};

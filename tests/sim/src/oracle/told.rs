@@ -78,10 +78,8 @@ impl Told {
             Change::Append { text, .. } => Some(text.as_str()),
             _ => None,
         });
-        let is_stroke = |pair: &&[Change]| match pair {
-            [Change::Edit { .. }, Change::Annotate { spans, .. }] => spans.is_empty(),
-            _ => false,
-        };
+        let is_stroke =
+            |pair: &&[Change]| matches!(pair, [Change::Edit { .. }, Change::JoinGroup(..)]);
         let stroke_count = proposal.changes.chunks(2).filter(is_stroke).count();
         let key = (proposal.author, proposal.id);
         let asked = self.asked.entry(key).or_insert(Asked {

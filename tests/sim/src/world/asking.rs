@@ -2,7 +2,7 @@
 
 use apex_core::ids::{AttachmentId, ExecId, NoticeId, RuleId, ViewId};
 use apex_core::model::entry::{AttachmentKind, Exec, MetaOp};
-use apex_core::protocol::v2::{Answer, ClientMessage, ErrorMessage};
+use apex_core::protocol::{Answer, ClientMessage, ErrorMessage};
 use apex_core::replica::node::Node;
 use apex_core::text::Span;
 

@@ -6,8 +6,8 @@ use apex_core::bytes::Bytes;
 use apex_core::ids::{ConnectionId, Secret, Shard};
 use apex_core::model::entry::{AttachmentKind, BufferOp, Op};
 use apex_core::protocol::request::Request;
-use apex_core::protocol::v2::{Answer, ClientMessage, Hello, ServerMessage, Takeover, Welcome};
 use apex_core::protocol::wire::encode_server;
+use apex_core::protocol::{Answer, ClientMessage, Hello, ServerMessage, Takeover, Welcome};
 use apex_core::replica::authority::{Asker, Output};
 
 use super::{Event, World};

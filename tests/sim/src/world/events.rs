@@ -1,7 +1,7 @@
 //! What each event does.
 
 use apex_core::model::entry::AttachmentKind;
-use apex_core::protocol::v2::Takeover;
+use apex_core::protocol::Takeover;
 
 use super::{Event, RETRY_US, World};
 use crate::plan::Kind;

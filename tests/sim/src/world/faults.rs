@@ -1,7 +1,7 @@
 //! Faults, and parties that come and go.
 
 use apex_core::model::entry::AttachmentKind;
-use apex_core::protocol::v2::ClientMessage;
+use apex_core::protocol::ClientMessage;
 
 use super::{Event, World};
 use crate::plan::{Kind, Step};

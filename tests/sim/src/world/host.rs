@@ -4,7 +4,7 @@ use apex_core::ids::{AttachmentId, BufferId, ConnectionId, ProposalId, RequestId
 use apex_core::model::entry::{BufferKind, BufferOp, SaveCause, Saved};
 use apex_core::model::proposal::{Change, Outcome};
 use apex_core::protocol::request::{FileRequest, ProcessRequest, Request};
-use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, PipeInput};
+use apex_core::protocol::{Answer, ErrorCode, ErrorMessage, PipeInput};
 use apex_core::replica::authority::Asker;
 use apex_core::text::edit::{self, Splice};
 use apex_core::text::{Span, Text};

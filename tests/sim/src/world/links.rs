@@ -5,8 +5,8 @@ use std::fmt::Debug;
 use apex_core::ids::ConnectionId;
 use apex_core::model::entry::AttachmentKind;
 use apex_core::model::proposal::Change;
-use apex_core::protocol::v2::{ClientMessage, ServerMessage, Takeover, adapter};
 use apex_core::protocol::wire::encode_client;
+use apex_core::protocol::{ClientMessage, ServerMessage, Takeover};
 use apex_core::replica::node::Node;
 
 use super::{Event, World};
@@ -128,12 +128,12 @@ impl World {
             let Some(link) = self.links.get_mut(&id) else {
                 return;
             };
-            match link.daemon_frames.next_client_frame() {
+            match link.daemon_frames.next_client() {
                 Ok(None) => return,
-                Ok(Some(frame)) => match adapter::decode(frame) {
-                    Ok((request_id, request)) => self.admit(id, request_id, request),
-                    Err(message) => self.hear(id, &message),
-                },
+                Ok(Some(ClientMessage::Request(request_id, request))) => {
+                    self.admit(id, request_id, request)
+                }
+                Ok(Some(message)) => self.hear(id, &message),
                 Err(error) => {
                     let found = hold(false, WIRE, || error.to_string());
                     return self.oracles.take(found);

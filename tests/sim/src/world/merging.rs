@@ -4,7 +4,7 @@ use apex_core::ids::{BufferId, ViewId};
 use apex_core::model::entry::{AttachmentKind, BufferKind, BufferOp};
 use apex_core::model::proposal::Change;
 use apex_core::plan::Plan;
-use apex_core::protocol::v2::Takeover;
+use apex_core::protocol::Takeover;
 use apex_core::replica::draft::stored::Stored;
 use apex_core::replica::node::Node;
 use apex_core::replica::windows::{self, Placement};

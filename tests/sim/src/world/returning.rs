@@ -2,7 +2,7 @@
 
 use apex_core::ids::{AttachmentId, ConnectionId};
 use apex_core::model::entry::AttachmentKind;
-use apex_core::protocol::v2::ClientMessage;
+use apex_core::protocol::ClientMessage;
 
 use super::{Event, RETRY_US, World};
 use crate::plan::Kind;

@@ -5,7 +5,8 @@ use apex_core::ids::{BufferId, GroupId, Shard, ViewId};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::Dot;
 use apex_core::model::proposal::Change;
-use apex_core::protocol::v2::{ClientMessage, Pipe, PipeInput, PipeOutput};
+use apex_core::protocol::request::ProcessRequest;
+use apex_core::protocol::{ClientMessage, Pipe, PipeInput, PipeOutput};
 use apex_core::replica::node::Node;
 use apex_core::replica::rewriting;
 use apex_core::replica::rewriting::Rewrite;
@@ -92,7 +93,7 @@ impl World {
             input: Some(input),
             output: PipeOutput::Answer,
         };
-        out.push(ClientMessage::Pipe { request, pipe });
+        out.push(ClientMessage::request(request, ProcessRequest::Pipe(pipe)));
         self.say(process, out);
         true
     }

@@ -1,11 +1,11 @@
 //! Sharing UIs: they report activity, and queue each command until they have the lead.
 
-use apex_core::ids::{AttachmentId, ConnectionId, RequestId, ViewId};
+use apex_core::ids::{AttachmentId, ConnectionId, ViewId};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::{AttachmentKind, BufferKind};
-use apex_core::protocol::v2::extension::{ClientFrame, Request};
-use apex_core::protocol::v2::{ClientMessage, Takeover};
-use apex_core::protocol::wire::encode_client_frame;
+use apex_core::protocol::request::Request;
+use apex_core::protocol::wire::encode_client;
+use apex_core::protocol::{ClientMessage, Takeover};
 use apex_core::replica::sharing;
 
 use super::World;
@@ -18,7 +18,7 @@ impl World {
     /// Sends a process's hello, after its offer to share if it makes one.
     pub(super) fn greet(&mut self, process: &mut Process, hello: ClientMessage) {
         if process.shares {
-            self.send_extension(process, Request::Share);
+            self.send_request(process, Request::Share);
         }
         self.say(process, vec![hello]);
     }
@@ -50,7 +50,7 @@ impl World {
             && sharing::uis(node.state()).nth(1).is_some()
         {
             let buffer = process.focus.and_then(|view| node.state().buffer_of(view));
-            self.send_extension(process, Request::Active(buffer));
+            self.send_request(process, Request::Active(buffer));
         }
         is_done
     }
@@ -87,9 +87,9 @@ impl World {
         true
     }
 
-    fn send_extension(&mut self, process: &Process, request: Request) {
-        let frame = ClientFrame::Extension(RequestId::default(), request);
-        self.send_up(process, &encode_client_frame(&frame), &frame);
+    fn send_request(&mut self, process: &Process, request: Request) {
+        let frame = ClientMessage::tell(request);
+        self.send_up(process, &encode_client(&frame), &frame);
     }
 
     /// Tells the oracle what the daemon has made of a message, before its entries are published.

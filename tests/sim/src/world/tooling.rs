@@ -4,7 +4,7 @@ use apex_core::ids::{AttachmentId, BufferId, ProposalId, Shard, Version};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::{Annotation, AttachmentKind, BufferKind, BufferOp};
 use apex_core::model::proposal::{Atomicity, Change, Outcome, Refusal};
-use apex_core::protocol::v2::ClientMessage;
+use apex_core::protocol::ClientMessage;
 use apex_core::text::Span;
 use apex_core::text::edit::Splice;
 

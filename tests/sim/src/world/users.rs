@@ -3,7 +3,8 @@
 use apex_core::ids::{BufferId, GroupId, RequestId, Shard, ViewId, WindowId};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::{AttachmentKind, Body, BufferKind, SaveCause};
-use apex_core::protocol::v2::{Answer, ClientMessage, ErrorCode, ErrorMessage, Run};
+use apex_core::protocol::request::{FileRequest, ProcessRequest, Save};
+use apex_core::protocol::{Answer, ClientMessage, ErrorCode, ErrorMessage, Run};
 use apex_core::replica::buffers;
 use apex_core::replica::client::{Client, ClientEvent};
 use apex_core::replica::judge;
@@ -118,11 +119,7 @@ impl World {
         let directory = "/w/".into();
         let (message, asked) = if kind == Kind::Open {
             let path = format!("f{}", random.below(7));
-            let message = ClientMessage::FileOpen {
-                request,
-                directory,
-                path,
-            };
+            let message = ClientMessage::request(request, FileRequest::Open { directory, path });
             (message, Request::Open)
         } else {
             let (input, environment) = (String::new(), Vec::new());
@@ -133,7 +130,10 @@ impl World {
                 input,
                 environment,
             };
-            (ClientMessage::Run { request, run }, Request::Plain)
+            (
+                ClientMessage::request(request, ProcessRequest::Run(run)),
+                Request::Plain,
+            )
         };
         process.requests.insert(request, asked);
         self.oracles.told.ask(process.id, request);
@@ -197,15 +197,14 @@ impl World {
         let epoch = node.log().epoch(Shard::Buffer(buffer));
         let request = process.client.next_request();
         let (path, is_forced, cause) = (None, true, SaveCause::Put);
-        let message = ClientMessage::FilePut {
+        let message = ClientMessage::request(
             request,
-            buffer,
-            version,
-            epoch,
-            path,
-            is_forced,
-            cause,
-        };
+            FileRequest::Save(Save {
+                path,
+                is_forced,
+                ..Save::new(buffer, version, epoch, cause)
+            }),
+        );
         process.requests.insert(request, Request::Plain);
         self.oracles.told.ask(process.id, request);
         self.say(process, vec![message]);
@@ -216,7 +215,10 @@ impl World {
         let request = process.client.next_request();
         process.requests.insert(request, Request::Plain);
         self.oracles.told.ask(process.id, request);
-        self.say(process, vec![ClientMessage::FileGet { request, buffer }]);
+        self.say(
+            process,
+            vec![ClientMessage::request(request, FileRequest::Reload(buffer))],
+        );
         true
     }
 

@@ -1,36 +1,27 @@
 //! Keeps a stop of the daemon from dropping unsaved private text, which no journal has.
 
-use apex_replica::ids::SessionId;
 use apex_replica::model::proposal::Refusal;
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::typed::Lines;
 
-use crate::ask::Asker;
+use super::incumbent::Incumbent;
 use crate::error::CliError;
 use crate::output::{can_ask, complain};
-use crate::status;
 
 /// Warns about each unsaved private buffer, and on a terminal asks. Without one, it fails unless a
-/// UI has the text too. A daemon that cannot answer must still be stoppable, so its errors are
-/// ignored.
-pub(super) async fn check(asker: &mut Asker) -> Result<(), CliError> {
-    let Ok(daemon) = status::figures(asker).await else {
-        return Ok(());
-    };
-
+/// UI can restore the text. A daemon with a stuck session must still be stoppable.
+pub(super) fn check(daemon: &Incumbent) -> Result<(), CliError> {
     let mut is_at_risk = false;
     let mut is_only_copy = false;
-    for session in daemon.sessions {
-        let has_ui = session.has_connected_ui();
-        let fate = if has_ui {
+    for session in daemon.stakes() {
+        let can_be_restored = session.has_ui && daemon.is_compatible();
+        let fate = if can_be_restored {
             "survives only if its UI keeps running until the daemon is back"
         } else {
             "is lost when the daemon stops"
         };
-        for name in unsaved_private(asker, session.id).await {
+        for name in &session.unsaved_private {
             complain(&format!("warning: unsaved private text in {name} {fate}\n"));
             is_at_risk = true;
-            is_only_copy |= !has_ui;
+            is_only_copy |= !can_be_restored;
         }
     }
 
@@ -43,13 +34,4 @@ pub(super) async fn check(asker: &mut Asker) -> Result<(), CliError> {
         super::terminals::confirm()?;
     }
     Ok(())
-}
-
-/// Returns the names of a session's unsaved private buffers.
-pub(crate) async fn unsaved_private(asker: &mut Asker, session: SessionId) -> Vec<String> {
-    let request = Request::unsaved_private(session);
-    match asker.ask_typed("the private buffer request", request).await {
-        Ok(Lines(names)) => names,
-        Err(_) => Vec::new(),
-    }
 }

@@ -1,13 +1,13 @@
 //! Checks that the daemon responds and is the one that belongs to this installation.
 
 use apex_client::link::start::Launch;
-use apex_replica::protocol::v2::{Answer, Query, ToolInfo};
+use apex_replica::protocol::ToolInfo;
+use apex_replica::protocol::request::DaemonRequest;
 use apex_sys::process::Process;
 
 use super::report::Finding;
 use crate::ask::{Asker, Context, Missing};
 use crate::error::CliError;
-use crate::status::damage_warnings;
 
 /// How to restart the daemon, and what that costs.
 pub(super) const RESTART: &str =
@@ -15,7 +15,7 @@ pub(super) const RESTART: &str =
 
 /// What a running daemon reports about itself.
 pub(super) struct Daemon {
-    process: String,
+    process: u32,
     socket: String,
     damage: Vec<String>,
     pub(super) tools: Vec<ToolInfo>,
@@ -25,14 +25,14 @@ impl Daemon {
     pub(super) async fn query(context: &Context) -> Result<Self, CliError> {
         let what = "the request for the list of tools";
         let mut connection = Asker::connect(context, Missing::Start).await?;
-        let mut status = connection.figures().await?;
-        let Answer::Tools(tools) = connection.query(what, None, Query::Tools).await? else {
-            return Err(CliError::Unexpected(what));
-        };
+        let status = connection.status().await?;
+        let tools = connection
+            .ask_typed(what, DaemonRequest::list_tools())
+            .await?;
         Ok(Self {
-            process: status.remove("process").unwrap_or_default(),
-            socket: status.remove("socket").unwrap_or_default(),
-            damage: damage_warnings(&mut connection).await?,
+            process: status.process,
+            socket: status.socket,
+            damage: status.warnings,
             tools,
         })
     }
@@ -48,8 +48,7 @@ impl Daemon {
                 return Finding::warning(text, error.hint());
             }
         };
-        let running = process.parse::<u32>().map(Process::from);
-        if running.is_ok_and(|it| it.runs_other_than(&installed)) {
+        if Process::from(*process).runs_other_than(&installed) {
             let installed = installed.display();
             let text = format!("process {process} is not running the current {installed}");
             return Finding::warning(text, RESTART);

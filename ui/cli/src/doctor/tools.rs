@@ -3,7 +3,7 @@
 use std::env;
 
 use apex_commands::exec::ON_SAVE_TOOLS;
-use apex_replica::protocol::v2::ToolInfo;
+use apex_replica::protocol::{RunState, ToolInfo};
 
 use super::report::Finding;
 use crate::sources;
@@ -35,26 +35,29 @@ pub(super) fn unknown() -> Finding {
 
 fn check_tool(tool: &ToolInfo) -> Finding {
     let ToolInfo {
-        name, path, state, ..
+        name,
+        path,
+        state,
+        note,
+        ..
     } = tool;
-    let (note, _) = tool.split_note();
     let argument = apex_replica::text::name::quote(name);
-    match state.as_str() {
-        "waiting" if ON_SAVE_TOOLS.contains(&name.as_str()) => Finding::ok(format!(
+    match state {
+        RunState::Waiting if ON_SAVE_TOOLS.contains(&name.as_str()) => Finding::ok(format!(
             "{name}: off; `apex tool grant {name}` runs it on save"
         )),
-        "waiting" => Finding::warning(
+        RunState::Waiting => Finding::warning(
             format!("{name} is waiting for your permission"),
             format!("read `apex tool wants {argument}`, then run `apex tool grant {argument}`"),
         ),
-        "invalid" => Finding::error(
+        RunState::Invalid => Finding::error(
             format!("{name} cannot be loaded: {note}"),
             format!("reinstall or delete {path}"),
         ),
-        "failed" | "held" | "restarting" => Finding::error(
+        RunState::Failed | RunState::Held | RunState::Restarting => Finding::error(
             format!("{name} has failed: {note}"),
             format!("read `apex tool log {argument}`, then run `apex tool reload {argument}`"),
         ),
-        _ => Finding::ok(format!("{name}: {state}")),
+        _ => Finding::ok(format!("{name}: {}", state.name())),
     }
 }

@@ -6,14 +6,14 @@ use std::path::Path;
 use apex_client::path::name_of;
 use apex_replica::ids::WindowId;
 use apex_replica::model::records::FILE_PROGRESS;
-use apex_replica::protocol::v2::ErrorCode;
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::exec::{Mode, Submission};
-use apex_replica::protocol::v2::extension::timeline::{
+use apex_replica::protocol::ErrorCode;
+use apex_replica::protocol::exec::{Mode, Submission};
+use apex_replica::protocol::request::{FileRequest, Request};
+use apex_replica::protocol::timeline::{
     Approval, OnConflict, Operation, Preview, Reversal, SnapshotSummary, TakenBack, Timeline,
     TimelineRequest,
 };
-use apex_replica::protocol::v2::extension::typed::{Payload, Typed};
+use apex_replica::protocol::typed::{Payload, Typed};
 use apex_replica::stored::history::{Period, Remark};
 
 use serde_json::json;
@@ -305,7 +305,10 @@ async fn ask<T: Payload>(
 ) -> Result<T, CliError> {
     let Typed { request, codec } = request;
     let following = &mut history.following;
-    following.begin_request(Request::Timeline(directory.into(), request))?;
+    following.begin_request(Request::File(FileRequest::Timeline(
+        directory.into(),
+        request,
+    )))?;
 
     let mut shown = String::new();
     loop {

@@ -4,8 +4,8 @@ use std::num::{NonZeroU32, NonZeroUsize};
 use std::sync::Arc;
 
 use apex_replica::model::proposal::Refusal;
-use apex_replica::protocol::v2::wording::advice;
-use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_replica::protocol::wording::advice;
+use apex_replica::protocol::{ErrorCode, ErrorMessage};
 use rmcp::model::{JsonObject, Tool, ToolAnnotations};
 use rmcp::schemars::{self, JsonSchema};
 use serde::{Deserialize, Serialize};
@@ -204,7 +204,7 @@ impl Failure {
     pub(super) fn unsaved(path: &str, error: &ErrorMessage) -> Self {
         let remedy = match error.code {
             ErrorCode::ChangedOnDisk => return Self::changed_on_disk(path),
-            ErrorCode::Retry => {
+            ErrorCode::Retry | ErrorCode::Stopped => {
                 return Self::Failed(format!(
                     "{path} was in use and not saved; call `save` again"
                 ));

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use apex_replica::ids::{BufferId, Version};
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::agent::Content;
+use apex_replica::protocol::agent::Content;
+use apex_replica::protocol::request::ToolRequest;
 use apex_replica::replica::windows;
 use serde_json::{Value, json};
 
@@ -32,7 +32,9 @@ pub(super) async fn run(session: &mut Session, call: &Diagnostics) -> Result<Val
     });
     let before = versions(session, &buffers);
     let states = wait(session, &buffers).await?;
-    let answer = session.following.ask_typed(WHAT, Request::diagnostics());
+    let answer = session
+        .following
+        .ask_typed(WHAT, ToolRequest::diagnostics());
     let mut all = answer.await?;
     let after = versions(session, &buffers);
     buffers.retain(|id, _| after.contains_key(id));

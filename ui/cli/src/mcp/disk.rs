@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 
 use apex_replica::ids::BufferId;
 use apex_replica::model::buffer::Buffer;
-use apex_replica::protocol::v2::ErrorCode;
-use apex_replica::protocol::v2::extension::agent::{AgentRequest, Content, File, OnDisk};
-use apex_replica::protocol::v2::extension::typed::Typed;
+use apex_replica::protocol::ErrorCode;
+use apex_replica::protocol::agent::{AgentRequest, Content, File, OnDisk};
+use apex_replica::protocol::typed::Typed;
 use serde_json::{Value, json};
 
 use super::calls::{Failure, warn};

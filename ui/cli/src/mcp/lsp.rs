@@ -6,9 +6,9 @@ use apex_replica::ids::{BufferId, Version, ViewId, WindowId};
 use apex_replica::model::bundled_tools::LANGUAGE_CLIENT;
 use apex_replica::model::state::State;
 use apex_replica::model::tool::ToolRole;
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::exec::{Mode, Packet, Submission};
-use apex_replica::protocol::v2::extension::typed::Typed;
+use apex_replica::protocol::exec::{Mode, Packet, Submission};
+use apex_replica::protocol::request::CommandRequest;
+use apex_replica::protocol::typed::Typed;
 use apex_replica::replica::windows;
 use apex_replica::settings::claims;
 use apex_replica::settings::roles::{self, Site};
@@ -204,7 +204,7 @@ pub(super) async fn run(
     text: String,
 ) -> Result<String, Failure> {
     let (following, mode) = (&mut session.following, Mode::Wait);
-    let Typed { request, codec } = Request::run_command(Submission { window, text, mode });
+    let Typed { request, codec } = CommandRequest::run(Submission { window, text, mode });
     following.begin_request(request)?;
     let reply = async {
         loop {

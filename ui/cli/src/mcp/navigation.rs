@@ -7,7 +7,7 @@ use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::num::{NonZeroU32, NonZeroUsize};
 
-use apex_replica::protocol::v2::extension::agent::Content;
+use apex_replica::protocol::agent::Content;
 use apex_replica::text::{Span, Text};
 use apex_replica::word::{is_word, word_at};
 use serde_json::{Value, json};

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use apex_replica::ids::BufferId;
 use apex_replica::model::proposal::Change;
-use apex_replica::protocol::v2::extension::agent::Content;
+use apex_replica::protocol::agent::Content;
 use apex_replica::text::Span;
 use apex_replica::text::edit::Splice;
 use serde_json::{Value, json};

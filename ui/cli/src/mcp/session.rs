@@ -7,10 +7,10 @@ use apex_replica::ids::{BufferId, Version, ViewId};
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::{BufferKind, BufferOp, LayoutOp, Op};
 use apex_replica::model::role::Role;
-use apex_replica::protocol::v2::Answer;
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::agent::{AgentRequest, Content, File, Root};
-use apex_replica::protocol::v2::extension::typed::{Opened, Payload, Typed};
+use apex_replica::protocol::Answer;
+use apex_replica::protocol::agent::{AgentRequest, Content, File, Root};
+use apex_replica::protocol::request::{FileRequest, Request};
+use apex_replica::protocol::typed::{Opened, Payload, Typed};
 use apex_replica::replica::windows;
 use apex_replica::text::Text;
 use tokio::time::Instant;
@@ -61,7 +61,8 @@ impl Session {
         hello.name = Role::Agent.attachment_name(&client);
         let asker = Asker::connect(context, Missing::Start).await?;
         let mut following = Following::join_as(asker, hello).await?;
-        let request = AgentRequest::root().map(|request| Request::Agent(root, request));
+        let request =
+            AgentRequest::root().map(|request| Request::File(FileRequest::Agent(root, request)));
         let root = following.ask_typed(WHAT, request).await?;
         Ok(Self {
             last_file: following
@@ -140,8 +141,11 @@ impl Session {
     }
 
     pub(super) async fn request(&mut self, request: AgentRequest) -> Result<Answer, CliError> {
-        let request = Request::Agent(Root::Exactly(self.root.clone()), request);
-        let answer = self.following.ask_extension(WHAT, request).await?;
+        let request = Request::File(FileRequest::Agent(
+            Root::Exactly(self.root.clone()),
+            request,
+        ));
+        let answer = self.following.ask(WHAT, request).await?;
         self.note_activity();
         Ok(answer)
     }
@@ -180,7 +184,7 @@ impl Session {
             self.load(name).await?
         } else {
             let opened = self.following.open(&name).await?;
-            self.following.read_to_end(opened, &name).await?;
+            self.following.read_to_end(opened).await?;
             opened.buffer
         };
         self.confirm(file, id).await
@@ -220,8 +224,8 @@ impl Session {
     }
 
     async fn load(&mut self, name: String) -> Result<BufferId, Failure> {
-        let Typed { request, codec } = Request::load_file(name);
-        let answer = self.following.ask_extension(WHAT, request).await?;
+        let Typed { request, codec } = FileRequest::load(name);
+        let answer = self.following.ask(WHAT, request).await?;
         match codec.decode(&answer) {
             Ok(Opened { buffer, .. }) => Ok(buffer),
             Err(_) => Err(CliError::Unexpected(WHAT).into()),

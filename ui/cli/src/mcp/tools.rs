@@ -3,7 +3,7 @@
 use apex_replica::ids::{BufferId, ViewId};
 use apex_replica::limits;
 use apex_replica::model::proposal::Change;
-use apex_replica::protocol::v2::extension::agent::{self, AgentRequest, Content, File, OnDisk};
+use apex_replica::protocol::agent::{self, AgentRequest, Content, File, OnDisk};
 use apex_replica::text::edit::Splice;
 use apex_replica::text::{Span, Text};
 use serde_json::{Value, json};
@@ -325,7 +325,7 @@ async fn save(session: &mut Session, call: &Save) -> Result {
     }
     let buffer = session.buffer(id)?;
     if buffer.is_modified() {
-        let (name, version) = (buffer.name().to_owned(), buffer.version());
+        let version = buffer.version();
         let is_created_anew = buffer
             .saved()
             .is_some_and(|saved| session.recreated.get(&id) == Some(&saved.version));
@@ -333,7 +333,7 @@ async fn save(session: &mut Session, call: &Save) -> Result {
             session.request(AgentRequest::Recreate(id, version)).await?;
         }
 
-        let saved = session.following.put(id, version, &name).await;
+        let saved = session.following.put(id, version).await;
         saved.map_err(|error| match session.following.file_error() {
             Some(error) => Failure::unsaved(&file.path, error),
             None => error.into(),

@@ -13,6 +13,7 @@ use super::shell::{Server, Shell};
 use super::version::VERSION;
 use crate::error::CliError;
 use crate::output::complain;
+use crate::web;
 
 /// Whether the user allows an installation.
 #[derive(Clone, Copy, Debug)]
@@ -50,6 +51,7 @@ pub(crate) async fn connect(
         let _queueing = takes_keys.then(Queueing::start);
         let installing = Box::pin(async move {
             shell.install(&server, &archive).await?;
+            web::renew_gateways(Some(remote.destination())).await;
             shell.connect().await
         });
         tokio::select! {
@@ -79,6 +81,7 @@ pub(super) async fn install(remote: &Remote) -> Result<String, CliError> {
     }
     let (server, archive) = choose(&mut shell).await?;
     shell.install(&server, &archive).await?;
+    web::renew_gateways(Some(destination)).await;
     Ok(format!("installed apex in ~/.apex-remote on {destination}"))
 }
 

@@ -12,7 +12,7 @@ use std::io::{self, IsTerminal as _, Write as _};
 use apex_client::link::remote::{FIND_APEX, Remote};
 use apex_client::link::ssh::Ssh;
 use apex_client::link::{Link, LinkError};
-use apex_replica::protocol::v2::wording::programs::{is_unfit_build, without_program};
+use apex_replica::protocol::wording::programs::{is_unfit_build, without_program};
 
 use super::archive::{self, Archive};
 use super::running;
@@ -217,7 +217,7 @@ fn directory_archive(name: &str) -> Vec<u8> {
 
 #[cfg(test)]
 mod tests {
-    use apex_replica::protocol::v2::wording::programs::UNFIT_BUILD;
+    use apex_replica::protocol::wording::programs::UNFIT_BUILD;
 
     use super::FUNCTIONS;
 

@@ -4,17 +4,14 @@ use std::cmp::Ordering;
 use std::path::Path;
 
 use apex_client::link::LinkError;
-use apex_replica::protocol::v2::{Figures, SessionFigures};
 use apex_sys::process::Process;
-use rustix::process::Pid;
 
 use super::store::Store;
 use super::version;
 use crate::ask::{Asker, Context, Missing};
-use crate::daemon::Consent;
+use crate::daemon::{self, Incumbent, Terminals};
 use crate::error::CliError;
 use crate::output::complain;
-use crate::{daemon, status};
 
 const PROGRAM: &str = "~/.apex-remote/current/apex";
 
@@ -34,70 +31,49 @@ pub(super) async fn adopt(context: &Context) -> Result<(), CliError> {
 }
 
 async fn restart(context: &Context, store: &Store) -> Result<(), CliError> {
-    let Some((mut asker, figures)) = find_daemon(context).await? else {
+    let Some(daemon) = find_daemon(context).await? else {
         return Ok(());
     };
-    let version = version::compare(figures.build.trim_start_matches("apexd "));
-    if version.is_none_or(Ordering::is_gt) || runs_from(&figures, &store.own) == Some(true) {
+    let version = version::compare(daemon.preamble().build.trim_start_matches("apexd "));
+    if version.is_none_or(Ordering::is_gt) || runs_from(&daemon, &store.own) == Some(true) {
         return Ok(());
     }
-    let hands_over = asker.figures().await?.contains_key("handover");
-    let survivors = if hands_over {
-        daemon::terminal_count()
-    } else {
-        0
-    };
-    if let Some(loss) = loss(&mut asker, &figures, survivors).await {
-        return Err(CliError::Tool(loss.into()));
+    if let Some(loss) = daemon.losses(Terminals::Keep).into_iter().next() {
+        return Err(CliError::Tool(loss));
     }
-    daemon::stop(asker, hands_over, &Consent::default()).await?;
-    Asker::connect(context, Missing::Start).await.map(drop)
+    daemon.stop(Terminals::Keep)?;
+    Asker::connect(context, Missing::Start).await?;
+    crate::web::renew_gateways(None).await;
+    Ok(())
 }
 
 /// Stops the installation's daemon, and deletes the installation.
 pub(super) async fn uninstall(context: &Context) -> Result<(), CliError> {
     let store = Store::lock()?;
-    if let Some((mut asker, figures)) = find_daemon(context).await?
-        && runs_from(&figures, &store.root) != Some(false)
+    if let Some(daemon) = find_daemon(context).await?
+        && runs_from(&daemon, &store.root) != Some(false)
     {
-        let has_ui = figures
-            .sessions
-            .iter()
-            .any(SessionFigures::has_connected_ui);
-        let loss = loss(&mut asker, &figures, 0).await;
-        if let Some(reason) = loss.or(has_ui.then_some("a UI is attached")) {
+        let has_ui = daemon.stakes().iter().any(|session| session.has_ui);
+        let loss = daemon.losses(Terminals::End).into_iter().next();
+        if let Some(reason) = loss.or_else(|| has_ui.then(|| "a UI is attached".into())) {
             return Err(CliError::Tool(format!(
                 "{reason}; finish that work, or run `{PROGRAM} daemon stop` there, and try again"
             )));
         }
-        daemon::stop(asker, false, &Consent::default()).await?;
+        daemon.stop(Terminals::End)?;
     }
     store.remove()
 }
 
-async fn find_daemon(context: &Context) -> Result<Option<(Asker, Figures)>, CliError> {
-    let mut asker = match Asker::connect(context, daemon::start_for_terminals(context)).await {
-        Err(CliError::Link(LinkError::NoDaemon { .. })) => return Ok(None),
-        asker => asker?,
-    };
-    let figures = status::figures(&mut asker).await?;
-    Ok(Some((asker, figures)))
+async fn find_daemon(context: &Context) -> Result<Option<Incumbent>, CliError> {
+    match daemon::find(context).await {
+        Err(CliError::Link(LinkError::NoDaemon { .. })) => Ok(None),
+        found => found.map(Some),
+    }
 }
 
 /// Returns `None` if the system does not tell.
-fn runs_from(daemon: &Figures, directory: &Path) -> Option<bool> {
-    let process = i32::try_from(daemon.process).ok().and_then(Pid::from_raw);
-    let program = process.and_then(|it| Process::from(it).program());
+fn runs_from(daemon: &Incumbent, directory: &Path) -> Option<bool> {
+    let program = Process::from(daemon.process()?).program();
     program.map(|it| it.starts_with(directory))
-}
-
-/// Returns what stopping the daemon would lose, if that many of its programs survive.
-async fn loss(asker: &mut Asker, daemon: &Figures, survivors: usize) -> Option<&'static str> {
-    for session in &daemon.sessions {
-        if !daemon::unsaved_private(asker, session.id).await.is_empty() {
-            return Some("a private buffer has unsaved text");
-        }
-    }
-    let programs: u64 = daemon.sessions.iter().map(|it| it.commands).sum();
-    (programs > survivors as u64).then_some("a running command or terminal would end")
 }

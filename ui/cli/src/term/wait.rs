@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_replica::protocol::{ErrorCode, ErrorMessage};
 use apex_replica::sam::regexp::{Dialect, Regexp};
 use tokio::time::{sleep, timeout};
 

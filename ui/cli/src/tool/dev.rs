@@ -8,7 +8,8 @@ use std::path::{Path, PathBuf};
 use std::process::Stdio;
 use std::time::{Duration, SystemTime};
 
-use apex_replica::protocol::v2::{Answer, ClientMessage, ErrorCode, Query, ToolOrder};
+use apex_replica::protocol::request::DaemonRequest;
+use apex_replica::protocol::{Answer, ErrorCode, ToolOrder};
 use tokio::process::Command;
 
 use crate::ask::{Asker, Context, Missing};
@@ -140,7 +141,7 @@ fn component_in(directory: &Path) -> Result<PathBuf, CliError> {
 async fn link(context: &Context, component: &Path, output: &mut Output) -> Result<Log, CliError> {
     let mut asker = Asker::connect(context, Missing::Start).await?;
     let order = ToolOrder::GrantDev(component.to_string_lossy().into_owned());
-    let message = |request| ClientMessage::Tool { request, order };
+    let message = DaemonRequest::ManageTool(order);
     for line in asker.order("the tool command", message).await? {
         output.line(line)?;
     }
@@ -161,8 +162,8 @@ struct Log {
 
 impl Log {
     async fn print_new(&mut self, output: &mut Output) -> Result<(), CliError> {
-        let (what, query) = ("the log request", Query::ToolLog(self.name.clone()));
-        let lines = match self.asker.query(what, None, query).await {
+        let (what, query) = ("the log request", DaemonRequest::ToolLog(self.name.clone()));
+        let lines = match self.asker.ask(what, query).await {
             Ok(Answer::Lines(lines)) => lines,
             Ok(_) => return Err(CliError::Unexpected(what)),
             // The component is missing during some builds.

@@ -3,7 +3,8 @@
 use std::io::IsTerminal as _;
 use std::time::Duration;
 
-use apex_replica::protocol::v2::{Answer, Query, ToolLoad};
+use apex_replica::protocol::ToolLoad;
+use apex_replica::protocol::request::DaemonRequest;
 use serde::Serialize;
 
 use crate::ask::{Asker, Context, Missing};
@@ -39,9 +40,7 @@ pub(super) async fn run(
     let mut asker = Asker::connect(context, Missing::Fail).await?;
     let mut before: Vec<ToolLoad> = Vec::new();
     loop {
-        let Answer::ToolLoads(loads) = asker.query(what, None, Query::ToolLoads).await? else {
-            return Err(CliError::Unexpected(what));
-        };
+        let loads = asker.ask_typed(what, DaemonRequest::tool_usage()).await?;
         if is_json {
             return output.json(&loads.iter().map(LoadJson::new).collect::<Vec<_>>());
         }
@@ -63,7 +62,7 @@ impl<'a> LoadJson<'a> {
     fn new(load: &'a ToolLoad) -> Self {
         Self {
             name: &load.name,
-            state: &load.state,
+            state: load.state.name(),
             busy_us: load.busy_us,
             memory_len: load.memory_len,
             queue_count: load.queue_count,
@@ -93,7 +92,7 @@ fn text(loads: &[ToolLoad], before: &[ToolLoad]) -> String {
         let share = fresh_us(load).map(|us| (us * 100 / every_us).to_string());
         [
             load.name.clone(),
-            load.state.clone(),
+            load.state.name().into(),
             share.unwrap_or_else(|| "-".into()),
             (load.busy_us / 1_000).to_string(),
             load.memory_len.div_ceil(1024).to_string(),
@@ -112,7 +111,7 @@ mod tests {
     fn load(name: &str, busy_us: u64) -> ToolLoad {
         ToolLoad {
             name: name.into(),
-            state: "running".into(),
+            state: apex_replica::protocol::RunState::Running,
             busy_us,
             memory_len: 2_048,
             queue_count: 3,

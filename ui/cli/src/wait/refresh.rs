@@ -7,7 +7,8 @@ use apex_replica::model::entry::BufferKind;
 use apex_replica::model::proposal::Change;
 use apex_replica::model::records::{UNSAVED_AFTER_WAIT, UNSAVED_BEFORE_WAIT};
 use apex_replica::model::state::State;
-use apex_replica::protocol::v2::{Answer, ClientMessage, Query};
+use apex_replica::protocol::Answer;
+use apex_replica::protocol::request::{DaemonRequest, FileRequest};
 use apex_replica::text::Span;
 use apex_replica::text::edit::{self, Splice};
 
@@ -27,8 +28,8 @@ pub(super) async fn run(
         Err(CliError::NoSession { .. } | CliError::NoBuffer(_)) => return Ok(()),
         found => found?.id,
     };
-    let query = Query::Files(vec![place.path.clone()]);
-    let found = asker.query("the path lookup", None, query).await?;
+    let query = DaemonRequest::ExistingFiles(vec![place.path.clone()]);
+    let found = asker.ask("the path lookup", query).await?;
     let exists = matches!(found, Answer::Lines(paths) if !paths.is_empty());
     let connection = Asker::connect(context, Missing::Fail).await?;
     let mut following = Following::join(connection, context, "wait").await?;
@@ -57,10 +58,7 @@ async fn refresh(following: &mut Following, id: BufferId, exists: bool) -> Resul
         set_aside(following, old).await?;
     }
     if exists {
-        let reload = |request| ClientMessage::FileGet {
-            request,
-            buffer: id,
-        };
+        let reload = FileRequest::Reload(id);
         following.ask("the reload request", reload).await?;
     } else if is_only_copy {
         let at = Span::new(0, old.text().len());

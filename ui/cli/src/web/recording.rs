@@ -3,10 +3,10 @@
 use std::path::Path;
 
 use apex_client::path::name_of;
-use apex_replica::protocol::v2::Answer;
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::timeline::{Plan, SnapshotSummary, TimelineRequest};
-use apex_replica::protocol::v2::extension::typed::Typed;
+use apex_replica::protocol::Answer;
+use apex_replica::protocol::request::{FileRequest, Request};
+use apex_replica::protocol::timeline::{Plan, SnapshotSummary, TimelineRequest};
+use apex_replica::protocol::typed::Typed;
 use apex_sys::project;
 
 use crate::ask::{Asker, Context, Missing};
@@ -78,10 +78,8 @@ impl<'a> Recording<'a> {
                 Following::join(asker, self.context, "upload").await?
             }
         };
-        let request = Request::Timeline(root, request);
-        let answer = following
-            .ask_extension("the history request", request)
-            .await?;
+        let request = Request::File(FileRequest::Timeline(root, request));
+        let answer = following.ask("the history request", request).await?;
         self.following = Some(following);
         Ok(answer)
     }

@@ -13,8 +13,8 @@ use apex_gateway_control::{
 };
 use tokio::time::timeout;
 
-use super::control;
 use super::describe::duration;
+use super::{control, renew};
 use crate::ask::{Asker, Context, Missing};
 use crate::error::CliError;
 use crate::follow::Following;
@@ -148,11 +148,16 @@ impl Arguments {
     }
 }
 
-async fn ensure_gateway(
+/// Starts the gateway, unless that of this installation is running.
+pub(super) async fn ensure_gateway(
     context: &Context,
     directory: &Directory,
-    listen: Listen,
+    mut listen: Listen,
 ) -> Result<(), CliError> {
+    // This may replace an older daemon, and its gateways with it, so it precedes the lock.
+    control::program()?;
+    ensure_session(context).await?;
+
     let _lock = control::lock_for_start(directory)?;
     if let Some(running) = control::status(directory).await? {
         if listen != Listen::default() && listen != running.options {
@@ -161,10 +166,12 @@ async fn ensure_gateway(
                 running.url
             )));
         }
-        return ensure_session(context).await;
+        if !renew::is_outdated(&running)? {
+            return Ok(());
+        }
+        renew::stop(directory).await?;
+        listen = running.options;
     }
-    control::program()?;
-    ensure_session(context).await?;
     if context.route.is_remote() {
         // The gateway has no terminal on which ssh could ask for a password.
         context

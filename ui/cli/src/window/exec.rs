@@ -7,10 +7,10 @@ use apex_commands::exec::sets_variables;
 use apex_replica::ids::{ExecId, ProcessId, SERVER, Shard, ViewId};
 use apex_replica::model::entry::{Exec, MetaOp, Op};
 use apex_replica::model::proposal::Change;
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::exec::{Mode, Packet, Submission};
-use apex_replica::protocol::v2::extension::typed::Typed;
-use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_replica::protocol::exec::{Mode, Packet, Submission};
+use apex_replica::protocol::request::CommandRequest;
+use apex_replica::protocol::typed::Typed;
+use apex_replica::protocol::{ErrorCode, ErrorMessage};
 
 use crate::error::CliError;
 use crate::follow::Following;
@@ -68,7 +68,7 @@ pub(crate) async fn run(
     output: &mut Output<impl Write>,
 ) -> Result<(), CliError> {
     let mut exits = Exits::default();
-    let Typed { request, codec } = Request::run_command(submission.clone());
+    let Typed { request, codec } = CommandRequest::run(submission.clone());
     following.begin_request(request)?;
     let answer = loop {
         match following.take_reply() {

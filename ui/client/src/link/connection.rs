@@ -3,18 +3,15 @@
 
 use std::fmt;
 
-use apex_replica::ids::RequestId;
-use apex_replica::protocol::features::{Feature, Features};
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::shell::ShellRequest;
-use apex_replica::protocol::v2::{ClientMessage, ErrorMessage, ServerMessage, SessionName};
+use apex_replica::protocol::request::Request;
+use apex_replica::protocol::{ClientMessage, ErrorMessage, ServerMessage, SessionName};
 use apex_ui_model::backoff::Retry;
 use apex_ui_model::remote::{LoginEffect, LoginEvent, PortPair};
 
 use super::attempt::{Attempt, Step};
 use super::forwarder::{Forwarder, Report};
 use super::route::Route;
-use super::{Link, LinkError, require_read_only};
+use super::{Link, LinkError};
 
 /// What is heard on a line.
 #[derive(Debug)]
@@ -83,18 +80,14 @@ impl Connection {
     }
 
     fn announce(&mut self) {
-        if let Some(session) = self.viewed.clone() {
-            // Nothing is sent on a connection that has failed.
-            self.failed = require_read_only(self.features()).err();
-            return self.send_extension(RequestId::default(), Request::Restrict(session));
-        }
-        if self.features().has(Feature::Extensions)
-            && let Some(directory) = self.directory.clone()
-        {
-            self.send_extension(
-                RequestId::default(),
-                Request::Shell(ShellRequest::Interactive(directory)),
-            );
+        let request = match (self.viewed.clone(), self.directory.clone()) {
+            (Some(session), _) => Request::Restrict(session),
+            (None, Some(directory)) => Request::Interactive(directory),
+            (None, None) => return,
+        };
+        // It must precede everything else, even the first ping.
+        if let State::Up(link) = &mut self.state {
+            self.failed = link.send(&ClientMessage::tell(request)).err();
         }
     }
 
@@ -167,23 +160,6 @@ impl Connection {
                 Route::Socket(..) => Ok(()),
             };
             self.failed = started.and_then(|()| link.send(message)).err();
-        }
-    }
-
-    /// Returns the daemon's features, or those of this build while disconnected.
-    pub const fn features(&self) -> Features {
-        match &self.state {
-            State::Up(link) => link.features(),
-            State::Connecting(_) | State::Down => Features::ALL,
-        }
-    }
-
-    /// Sends an extension request, or drops it while disconnected.
-    pub(crate) fn send_extension(&mut self, id: RequestId, request: Request) {
-        if let State::Up(link) = &mut self.state
-            && self.failed.is_none()
-        {
-            self.failed = link.send_extension(id, request).err();
         }
     }
 

@@ -5,9 +5,9 @@ use std::path::PathBuf;
 use std::process::ExitStatus;
 use std::{fmt, io};
 
-use apex_replica::protocol::v2::ErrorMessage;
-use apex_replica::protocol::v2::wording::programs::NO_DAEMON;
+use apex_replica::protocol::ErrorMessage;
 use apex_replica::protocol::wire::{Preamble, WireError};
+use apex_replica::protocol::wording::programs::NO_DAEMON;
 use apex_replica::timeouts::Deadline;
 
 use super::destination::Destination;
@@ -81,6 +81,24 @@ impl LinkError {
         )
     }
 
+    /// Returns whether this machine's daemon speaks an earlier protocol than this program.
+    #[must_use]
+    pub fn is_daemon_older(&self) -> bool {
+        matches!(self, Self::Mismatch { ours, theirs } if theirs.is_older_than(ours))
+    }
+
+    /// Returns whether the daemon, wherever it is, speaks a later one.
+    #[must_use]
+    pub fn is_daemon_newer(&self) -> bool {
+        match self {
+            Self::Mismatch { ours, theirs }
+            | Self::Remote(RemoteError::Mismatch { ours, theirs, .. }) => {
+                ours.is_older_than(theirs)
+            }
+            _ => false,
+        }
+    }
+
     /// Returns what the user can do about it, where there is something.
     #[must_use]
     pub fn hint(&self) -> Option<String> {
@@ -91,11 +109,10 @@ impl LinkError {
             Self::NoDaemon { .. } => {
                 Some("start it with `apex`, or with `apex new NAME` if you do not need a UI".into())
             }
-            Self::Mismatch { .. } => Some(
-                "use the apex that matches the running daemon to save your changes and stop it, \
-                 then try again"
-                    .into(),
+            Self::Mismatch { .. } if self.is_daemon_older() => Some(
+                "replace the daemon with `apex daemon restart`; sessions and terminals stay".into(),
             ),
+            Self::Mismatch { .. } => Some("run the newer apex that has started this daemon".into()),
             Self::Silent { .. } | Self::Stalled { .. } => Some(
                 "apexd may be suspended or stuck; see apexd.log in the directory of its socket"
                     .into(),
@@ -362,9 +379,16 @@ impl RemoteError {
                 "add --install, or install apex there yourself so that \
                  `ssh {destination} apex --version` works"
             )),
+            Self::Mismatch {
+                destination,
+                ours,
+                theirs,
+            } if theirs.is_older_than(ours) => Some(format!(
+                "upgrade it with `apex --ssh {destination} remote install`; if you are a guest \
+                 there, ask its owner to upgrade apex"
+            )),
             Self::Mismatch { destination, .. } => Some(format!(
-                "install the same version here and on {destination}, and stop any older apexd \
-                 running there"
+                "upgrade apex on this machine to the release on {destination}"
             )),
             Self::Ended { .. } | Self::Silent { .. } => None,
         }

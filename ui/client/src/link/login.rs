@@ -1,14 +1,14 @@
 //! Describes this process's environment to a daemon on the same machine.
 
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::shell::{Login, ShellRequest};
+use apex_replica::protocol::request::Request;
+use apex_replica::protocol::shell::Login;
 use apex_sys::process::{Descendants, Process};
 
 use crate::path::name_of;
 
 /// Returns the request that carries the variables and the umask.
 pub fn request() -> Request {
-    Request::Shell(ShellRequest::Login(of_process()))
+    Request::Login(of_process())
 }
 
 /// Returns the variables and the umask.

@@ -18,8 +18,8 @@ use std::process::{ExitStatus, Stdio};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::Duration;
 
-use apex_replica::protocol::v2::wording::programs::failure_in;
 use apex_replica::protocol::wire::WireError;
+use apex_replica::protocol::wording::programs::failure_in;
 use apex_replica::timeouts::Deadline;
 use apex_sys::askpass::Askpass;
 use apex_ui_model::remote::{PortPair, Server, is_denial};

@@ -1,7 +1,6 @@
 //! The ways to a daemon: over the socket of this machine, or over ssh.
 
-use apex_replica::ids::RequestId;
-use apex_replica::protocol::features::Feature;
+use apex_replica::protocol::ClientMessage;
 
 use super::remote::Remote;
 use super::runtime::RuntimeDir;
@@ -68,8 +67,6 @@ impl Route {
 
 /// Sends this process's environment. Over ssh, `apex proxy` sends the remote one instead.
 fn with_login(mut link: Link) -> Result<Link, LinkError> {
-    if link.features().has(Feature::Extensions) {
-        link.send_extension(RequestId::default(), login::request())?;
-    }
+    link.send(&ClientMessage::tell(login::request()))?;
     Ok(link)
 }

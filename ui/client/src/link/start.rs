@@ -93,6 +93,15 @@ fn successor(program: &Path) -> Option<PathBuf> {
     current.filter(|_| program.starts_with(&root))
 }
 
+/// Returns the installed `apex`, unless that is the running program.
+#[must_use]
+pub fn installed_successor() -> Option<PathBuf> {
+    // The system marks the path of a running program whose file has been replaced.
+    let own = apex_sys::program::path().ok()?;
+    let installed = successor(&own).unwrap_or_else(|| own.with_file_name("apex"));
+    (installed != own && installed.is_file()).then_some(installed)
+}
+
 /// Connects to the daemon of a runtime directory, starting it if none runs.
 ///
 /// # Errors

@@ -11,6 +11,7 @@ pub(super) mod running;
 use apex_commands::exec::{Effect, Engine, Env, Kind};
 use apex_replica::ids::WindowId;
 use apex_replica::model::entry::BufferKind;
+use apex_replica::protocol::request::CommandRequest;
 
 use super::events;
 use super::windows::scroll::{Reveal, reveal};
@@ -49,7 +50,6 @@ impl Commands {
         env.last_window = ws.last_window;
         env.views = Some(ws.pending.views.local());
         env.is_remote = self.is_remote;
-        env.has_extensions = self.has_workers;
         env.last_column_width = ws
             .geometry
             .visible
@@ -80,7 +80,7 @@ impl Commands {
                 ws.session.client.flush(&mut ws.session.outbox);
                 ws.session.outbox.push(message);
             }
-            Effect::Extension(id, request) => ws.session.extensions.push((id, request)),
+            Effect::Done { id, report } => ws.session.tell(CommandRequest::Finished(id, report)),
             Effect::Probe { probe, paths } => {
                 ws.effects.push(events::Effect::Probe { probe, paths });
             }

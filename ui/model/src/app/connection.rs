@@ -1,7 +1,7 @@
 //! The state of the connection. While it is down, the user keeps editing what this UI leads.
 
 use apex_replica::ids::Shard;
-use apex_replica::protocol::v2::{ClientMessage, ErrorCode, ErrorMessage, ServerMessage};
+use apex_replica::protocol::{ClientMessage, ErrorCode, ErrorMessage, ServerMessage};
 use apex_replica::replica::client::Client;
 use apex_replica::replica::viewer::READ_ONLY;
 
@@ -66,7 +66,7 @@ impl Connection {
     fn discard_unsendable(&self, session: &mut Session) {
         if matches!(self, Self::Down(_) | Self::Denied(_)) {
             session.outbox.clear();
-            session.extensions.clear();
+            session.requests.clear();
         }
     }
 

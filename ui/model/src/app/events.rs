@@ -5,10 +5,8 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use apex_commands::exec::{Job, JobResult};
-use apex_replica::ids::{Millis, RequestId, SessionId, WindowId};
-use apex_replica::protocol::features::Features;
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::{ClientMessage, ErrorMessage, ServerMessage};
+use apex_replica::ids::{Millis, SessionId, WindowId};
+use apex_replica::protocol::{ClientMessage, ErrorMessage, ServerMessage};
 use apex_replica::replica::draft::stored::Stored;
 
 use crate::backoff::Retry;
@@ -17,6 +15,7 @@ use crate::input::{Input, Mouse, MouseReport};
 use crate::layout::Size;
 use crate::remote::{LoginEffect, LoginEvent, PortPair, Server};
 use crate::shutdown::Shutdown;
+use crate::shutdown::UnsentKeys;
 use crate::spool::{Change, Recording};
 use crate::theme::Surroundings;
 use crate::theme::scheme::Scheme;
@@ -47,12 +46,14 @@ pub enum Event {
     Surroundings(Surroundings),
     /// `keys.toml` has these new contents.
     Keys(String),
-    /// There is a new connection, to a daemon with these features.
-    Connected(Features),
+    /// There is a new connection to the daemon.
+    Connected,
     /// A message from the daemon.
     Message(ServerMessage),
     /// The connection closed or could not be made, for this reason.
     Lost(String),
+    /// The daemon speaks a later protocol, and the front end can restart in that release.
+    Superseded,
     /// The contents of the desktop clipboard; empty if it has no text or cannot be read.
     Clipboard(String),
     /// Whether the front end can read the desktop clipboard reliably.
@@ -107,8 +108,6 @@ pub enum Effect {
     TrackMotion(bool),
     /// Send a message to the daemon. Without a connection, drop it.
     Send(ClientMessage),
-    /// Send an extension request to the daemon. Without a connection, drop it.
-    Request(RequestId, Request),
     /// Expect Esc as a key of its own, with other keys right after it, or stop expecting that.
     ExpectEscapes(bool),
     /// Close the connection and report [`Event::Lost`].
@@ -172,6 +171,8 @@ pub enum Effect {
 pub(crate) enum Exit {
     /// The user leaves, once the daemon has confirmed their work.
     Leave(String),
+    /// A newer release takes over, without the user noticing.
+    Restart,
     /// The UI cannot go on.
     Fail(String),
 }
@@ -253,6 +254,8 @@ pub struct Opening {
     pub key_note: String,
     /// Whether this UI has vim keys, if it does not follow the session's setting.
     pub vim_keys: Option<bool>,
+    /// Terminal input that the UI of an earlier release could not deliver.
+    pub unsent_keys: Vec<UnsentKeys>,
     /// The drafts from the recovery files of earlier UIs.
     pub(crate) drafts: Vec<(SessionId, Stored)>,
     /// The files that those UIs had promised to save after reconnecting.

@@ -2,7 +2,7 @@
 
 use apex_replica::ids::{Millis, RequestId};
 use apex_replica::model::entry::MetaOp;
-use apex_replica::protocol::v2::{Answer, ErrorMessage};
+use apex_replica::protocol::{Answer, ErrorMessage};
 
 use super::intent::Intent;
 use super::workspace::Workspace;

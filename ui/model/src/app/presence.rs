@@ -3,8 +3,8 @@
 pub(crate) mod follow;
 
 use apex_replica::ids::{ViewId, WindowId};
-use apex_replica::protocol::v2::extension::call::SelectionList;
-use apex_replica::protocol::v2::extension::presence::{
+use apex_replica::protocol::call::SelectionList;
+use apex_replica::protocol::presence::{
     Participant, Position, SELECTION_COUNT_MAX, WINDOW_COUNT_MAX,
 };
 use apex_replica::replica::anchor::{Anchor, Gravity};

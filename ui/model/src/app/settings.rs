@@ -4,8 +4,7 @@ use apex_config::settings;
 use apex_config::settings_file::PROJECT_PATH;
 use apex_replica::model::preset;
 use apex_replica::model::records::Setting;
-use apex_replica::protocol::features::Feature;
-use apex_replica::protocol::v2::extension::{self, Request};
+use apex_replica::protocol::request::{DaemonRequest, Request};
 
 use super::intent::Intent;
 use crate::app::events::{Effect, Opening};
@@ -77,21 +76,13 @@ pub(crate) fn keep_for_project(ws: &mut Workspace, root: &str, key: &str, value:
     }
     ws.require_full_ui()?;
     ws.require_connection()?;
-    if !ws
-        .session
-        .client
-        .daemon_features()
-        .has(Feature::KeepSetting)
-    {
-        return fail(extension::unsupported().message);
-    }
 
     let confirmation = format!("{key} = {value} is saved in {PROJECT_PATH}");
     save(ws, request(Some(root), key, value), confirmation);
     Ok(())
 }
 
-/// Switches between vim keys and the standard ones. Without a daemon that saves the choice, it
+/// Switches between vim keys and the standard ones. If the choice cannot be saved, it
 /// lasts only for this UI.
 pub(crate) fn toggle_vim_keys(ws: &mut Workspace) {
     let is_on = !ws.has_vim_keys();
@@ -119,19 +110,17 @@ pub(crate) fn save(ws: &mut Workspace, request: Request, confirmation: String) {
     ws.session.confirmation = Some((request, confirmation));
 }
 
-fn request(root: Option<&str>, key: &str, value: &str) -> Request {
-    Request::KeepSetting {
+pub(crate) fn request(root: Option<&str>, key: &str, value: &str) -> Request {
+    Request::Daemon(DaemonRequest::KeepSetting {
         key: key.into(),
         value: value.into(),
         root: root.map(String::from),
-    }
+    })
 }
 
 fn can_save(ws: &Workspace, key: &str) -> bool {
     // The acme preset saves nothing, except the choice to leave it.
-    let is_wanted = !ws.session.is_acme() || key == preset::SETTING;
-    let features = ws.session.client.daemon_features();
-    is_wanted && features.has(Feature::KeepSetting)
+    !ws.session.is_acme() || key == preset::SETTING
 }
 
 /// Returns the intent that opens `keys.toml`, which is on the UI's machine.

@@ -119,7 +119,7 @@ impl TerminalInput {
             Some(_) if term.is_shell() => {
                 return fail("the shell has exited; Enter starts a new one");
             }
-            Some(_) => return fail("the program has exited; Del closes its window"),
+            Some(_) => return fail("the program has exited; choose `Del`"),
             None if edit == Edit::Cut => return Ok(Some(Edit::Copy)),
             None => ws.require_writable(view)?,
         }
@@ -268,7 +268,7 @@ pub(super) fn status(ws: &Workspace, term: &Term) -> String {
     };
     match term.exit {
         _ if term.is_shell() => format!("Enter starts a new shell; the program {exit}"),
-        Some(0) => format!("the program {exit}; Del closes its window"),
+        Some(0) => format!("the program {exit}; choose `Del`"),
         _ => format!("the program {exit}"),
     }
 }

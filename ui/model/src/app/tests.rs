@@ -72,6 +72,7 @@ mod undo;
 mod vim;
 mod windows;
 
+use apex_replica::protocol::shell::{self, Mention};
 use apex_replica::replica::buffers;
 use apex_replica::replica::terminals::new_term;
 use apex_replica::replica::windows::tags;
@@ -90,9 +91,8 @@ use apex_replica::model::proposal::Change;
 use apex_replica::protocol::request::{
     DaemonRequest, FileRequest, ProcessRequest, Request, Save, TerminalRequest,
 };
-use apex_replica::protocol::v2::extension::{self, ClientFrame};
-use apex_replica::protocol::v2::{
-    Answer, ErrorCode, ErrorMessage, Pipe, PipeOutput, SessionName, Takeover, adapter,
+use apex_replica::protocol::{
+    Answer, ErrorCode, ErrorMessage, Pipe, PipeOutput, SessionName, Takeover,
 };
 use apex_replica::replica::authority::{Asker, Authority, Genesis, Output};
 use apex_replica::replica::client::ui_hello;
@@ -155,7 +155,7 @@ pub(super) struct Ui {
     model: Model,
     /// What the model has sent and the daemon has not received.
     to_daemon: Vec<ClientMessage>,
-    requests: Vec<(RequestId, extension::Request)>,
+    requests: Vec<(RequestId, Request)>,
     /// Whether the daemon hears its offer to share. Otherwise it acts like a released UI.
     shares: bool,
     /// The buffers in its reports of activity that the daemon has not received.
@@ -306,9 +306,9 @@ impl World {
 
     /// Handles a message as a session does.
     fn receive(&mut self, connection: ConnectionId, message: ClientMessage) {
-        match adapter::decode(ClientFrame::Message(message)) {
-            Ok((id, request)) => self.admit(connection, id, request),
-            Err(message) => {
+        match message {
+            ClientMessage::Request(id, request) => self.admit(connection, id, request),
+            message => {
                 let secret = Secret(uuid::Uuid::from_u128(connection.raw().into()));
                 let mut out = Vec::new();
                 self.authority
@@ -443,6 +443,10 @@ impl World {
                 names.retain(|name| self.disk.contains_key(name));
                 Ok(Answer::Lines(names))
             }
+            Request::Daemon(DaemonRequest::RequireTrust(_)) => Ok(Answer::Done),
+            Request::File(FileRequest::Locate(directory, mentions)) => {
+                Ok(Answer::Lines(self.host_locate(&directory, &mentions)))
+            }
             other => {
                 let message = format!("no host: {other:?}");
                 self.unserved.push(other);
@@ -453,6 +457,24 @@ impl World {
         self.authority.settle(self.now, &mut out);
         self.deliver(out);
         self.answer(asker, answer);
+    }
+
+    /// Returns the index of the first mention that names a file in `directory`, and its path.
+    fn host_locate(&self, directory: &str, mentions: &[(Mention, shell::Origin)]) -> Vec<String> {
+        let exists = |path: &String| {
+            self.disk.contains_key(path) || self.disk.contains_key(&format!("{path}/"))
+        };
+        let mut found = mentions
+            .iter()
+            .enumerate()
+            .filter_map(|(index, (mention, _))| {
+                let mut paths = mention
+                    .names
+                    .iter()
+                    .map(|it| exec::path::join(directory, it));
+                Some(vec![index.to_string(), paths.find(exists)?])
+            });
+        found.next().unwrap_or_default()
     }
 
     fn reply(&mut self, asker: Asker, answer: Answer) {

@@ -41,9 +41,8 @@ use apex_replica::model::records::{Codec, Record, Setting};
 use apex_replica::model::state::State;
 use apex_replica::model::term::Term;
 use apex_replica::plan::Plan;
-use apex_replica::protocol::v2::ErrorMessage;
-use apex_replica::protocol::v2::Hello;
-use apex_replica::protocol::v2::extension::channel::StatusSegment;
+use apex_replica::protocol::channel::StatusSegment;
+use apex_replica::protocol::{ErrorMessage, Hello};
 use apex_replica::replica::anchor::{Anchor, Gravity, Place};
 use apex_replica::replica::node::Node;
 use apex_replica::replica::node::decorations::Store;
@@ -628,7 +627,7 @@ impl Workspace {
             return Ok(());
         };
         match self.kind(view) {
-            WindowKind::Terminal => fail("terminal output is read-only; use Snarf to copy it"),
+            WindowKind::Terminal => fail("terminal output is read-only; you can `Snarf` it"),
             WindowKind::List => miss("this panel is read-only; Esc returns to the text"),
             WindowKind::Console { is_field: false } => {
                 miss("the transcript is read-only; write in the field below it")

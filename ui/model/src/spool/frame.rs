@@ -57,7 +57,8 @@ pub(super) fn decode_update(encoded: &[u8]) -> Option<(SessionId, Update)> {
 }
 
 fn seal(version: u8, contents: &impl Serialize) -> Vec<u8> {
-    let mut bytes = postcard::serialize_with_flavor(contents, vec![version]).expect("a frame is plain data");
+    let mut bytes =
+        postcard::serialize_with_flavor(contents, vec![version]).expect("a frame is plain data");
     bytes.extend(crc32fast::hash(&bytes).to_le_bytes());
     let mut encoded = vec![0; cobs::max_encoding_length(bytes.len())];
     let len = cobs::encode(&bytes, &mut encoded);

@@ -10,7 +10,7 @@ pub(crate) mod question;
 pub(crate) mod secret;
 pub(crate) mod start;
 
-use apex_replica::protocol::v2::extension::highlight::StyledSpan;
+use apex_replica::protocol::highlight::StyledSpan;
 use unicode_segmentation::UnicodeSegmentation as _;
 use unicode_width::UnicodeWidthStr as _;
 

@@ -5,10 +5,10 @@ use alloc::vec::Vec;
 use apex_replica::ids::BufferId;
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::records::OPENED_PATH;
-use apex_replica::protocol::v2::Run;
-use apex_replica::protocol::v2::extension::shell::{BUILD_WINDOW, ShellRequest};
-use apex_replica::protocol::v2::extension::typed::{Lines, Typed};
-use apex_replica::protocol::v2::extension::{Request, unsupported};
+use apex_replica::protocol::request::{DaemonRequest, ProcessRequest, Request};
+use apex_replica::protocol::shell::BUILD_WINDOW;
+use apex_replica::protocol::typed::{Lines, Typed};
+use apex_replica::protocol::{Run, payload};
 use apex_replica::replica::node::Node;
 
 use super::{files, shell};
@@ -27,12 +27,10 @@ pub(crate) fn build(cx: &mut Context<'_>, call: &Call) -> Result {
     }
     let variables = (!is_private).then(|| shell::variables(&cx.env, call.view, false));
     let mut run = shell::describe(cx, &call.argument, variables.unwrap_or_default());
-    let Typed { request, codec } = ShellRequest::project(run.directory.clone()).map(Request::Shell);
-    cx.ask_extension(Purpose::Query, request, move |cx, reply| {
-        let Ok(Lines(lines)) = codec.decode(&reply.answer?) else {
-            return Err(unsupported().into());
-        };
-        let [root, real_root, _session] = lines.try_into().map_err(|_| unsupported())?;
+    let Typed { request, codec } = DaemonRequest::find_project(run.directory.clone());
+    cx.ask(Purpose::Query, request, move |cx, reply| {
+        let Lines(lines) = codec.decode(&reply.answer?)?;
+        let [root, real_root, _session] = lines.try_into().map_err(|_| payload::unexpected())?;
         run.directory = root;
 
         cx.after_saves(move |cx| {
@@ -46,8 +44,8 @@ fn start(cx: &mut Context<'_>, run: Run) -> Result {
     let window = join(&run.directory, BUILD_WINDOW);
     cx.runtime.output.expect(&cx.env, window);
 
-    let request = Request::Shell(ShellRequest::Build(run));
-    cx.ask_extension(Purpose::Other, request, |_, reply| {
+    let request = Request::Process(ProcessRequest::Build(run));
+    cx.ask(Purpose::Other, request, |_, reply| {
         reply.answer.map_err(|error| Error::alert(error.message))?;
         Ok(())
     })

@@ -9,14 +9,11 @@ use alloc::vec::Vec;
 
 use apex_replica::ids::ViewId;
 use apex_replica::model::comparison::Row;
-use apex_replica::protocol::features::Feature;
-use apex_replica::protocol::v2::extension::catalogue::{
-    CatalogueRequest, ListedTool, Listing, ToolState,
-};
-use apex_replica::protocol::v2::extension::typed::{Payload, Typed};
-use apex_replica::protocol::v2::extension::{self, Request};
-use apex_replica::protocol::v2::wording::is_optional_permission;
-use apex_replica::protocol::v2::{Answer, ClientMessage, ToolOrder};
+use apex_replica::protocol::catalogue::{CatalogueRequest, ListedTool, Listing, ToolState};
+use apex_replica::protocol::request::DaemonRequest;
+use apex_replica::protocol::typed::{Payload, Typed};
+use apex_replica::protocol::wording::is_optional_permission;
+use apex_replica::protocol::{Answer, ToolOrder};
 
 use super::lists::{self, COLUMN_GAP, List};
 use crate::exec::call::Call;
@@ -279,7 +276,7 @@ fn change(cx: &mut Context<'_>, kind: fn(String) -> ToolOrder, name: String, don
 }
 
 fn order(cx: &mut Context<'_>, order: ToolOrder, then: impl ThenWith<Answer>) -> Result {
-    let message = |request| ClientMessage::Tool { request, order };
+    let message = DaemonRequest::ManageTool(order);
     cx.ask(Purpose::Other, message, |cx, reply| then(cx, reply.answer?))
 }
 
@@ -288,8 +285,5 @@ fn ask<T: Payload>(
     request: Typed<CatalogueRequest, T>,
     then: impl ThenWith<T>,
 ) -> Result {
-    if !cx.env.has_extensions || !cx.env.node().daemon_features().has(Feature::Catalogue) {
-        return Err(extension::unsupported().into());
-    }
-    cx.ask_typed(Purpose::Query, request.map(Request::Catalogue), then)
+    cx.ask_typed(Purpose::Query, request, then)
 }

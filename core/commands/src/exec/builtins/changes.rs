@@ -9,9 +9,9 @@ use apex_replica::ids::{BufferId, ViewId};
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::comparison::{Description, Mode};
 use apex_replica::model::entry::BufferKind;
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::comparison::ComparisonRequest;
-use apex_replica::protocol::v2::extension::history::{ChangeId, HistoryRequest};
+use apex_replica::protocol::comparison::ComparisonRequest;
+use apex_replica::protocol::history::{ChangeId, HistoryRequest};
+use apex_replica::protocol::request::{FileRequest, Request};
 use apex_replica::replica::rewriting::{self, Rewrite};
 use apex_replica::text::Span;
 use apex_replica::text::name::unquote;
@@ -40,7 +40,7 @@ pub(crate) fn list(cx: &mut Context<'_>, call: &Call) -> Result {
     if cx.task().script.is_none() {
         return open_list(cx, author);
     }
-    let request = HistoryRequest::list(author.clone()).map(Request::History);
+    let request = HistoryRequest::list(author.clone());
     cx.ask_typed(Purpose::Query, request, |cx, text| {
         cx.capture(&text);
         if comparisons::is_available(&cx.env) {
@@ -51,9 +51,8 @@ pub(crate) fn list(cx: &mut Context<'_>, call: &Call) -> Result {
 }
 
 pub(super) fn open_list(cx: &mut Context<'_>, author: String) -> Result {
-    comparisons::require_support(&cx.env)?;
     let source = format!("Changes {author}");
-    let request = ComparisonRequest::list_changes(author).map(Request::Comparison);
+    let request = ComparisonRequest::list_changes(author);
     cx.ask_typed(Purpose::Query, request, |cx, rows| {
         let list = List {
             keys: &[("r", "Revert")],
@@ -82,7 +81,7 @@ pub(super) fn show_row(cx: &mut Context<'_>, view: ViewId, mode: Mode) -> Result
         ..Description::default()
     });
     let request = ComparisonRequest::ShowChange(change, buffer, description, mode);
-    comparisons::ask(cx, mode, Request::Comparison(request))
+    comparisons::ask(cx, mode, Request::File(FileRequest::Comparison(request)))
 }
 
 pub(crate) fn revert(cx: &mut Context<'_>, call: &Call) -> Result {
@@ -95,18 +94,15 @@ pub(crate) fn revert(cx: &mut Context<'_>, call: &Call) -> Result {
         return open_list(cx, String::new());
     }
 
-    let id =
-        id.ok_or_else(|| Error::alert("Revert needs the id of a change; Changes lists them"))?;
-    let request = HistoryRequest::revert(id).map(Request::History);
+    let id = id.ok_or_else(|| Error::alert("Revert needs the id of a change; see `Changes`"))?;
+    let request = HistoryRequest::revert(id);
     cx.ask_typed(Purpose::Other, request, move |cx, reversals| {
         let mut parts = Vec::new();
         for reversal in reversals {
             let (buffer, base) = (reversal.buffer, reversal.base);
             // Rebasing could apply a repeated Revert twice.
             if cx.env.state().buffer(buffer).map(Buffer::version) != Some(base) {
-                return Err(Error::alert(
-                    "the text was edited meanwhile; run Revert again",
-                ));
+                return Err(Error::alert("the text was edited meanwhile; try again"));
             }
             parts.push(Rewrite {
                 buffer,
@@ -140,10 +136,10 @@ pub(crate) fn merge(cx: &mut Context<'_>, call: &Call) -> Result {
         let (id, buffer) = cx.env.buffer(body)?;
         if buffer.kind() != BufferKind::File {
             return Err(Error::alert(
-                "this is not a file; run Merge in the file's window",
+                "this is not a file; choose `Merge` in the file's window",
             ));
         }
-        let request = HistoryRequest::merge(id).map(Request::History);
+        let request = HistoryRequest::merge(id);
         cx.ask_typed(Purpose::Get(id), request, move |cx, conflicts| {
             disk::close(cx, id)?;
             if conflicts == 0 {

@@ -8,8 +8,7 @@ use apex_replica::ids::ViewId;
 use apex_replica::model::buffer::is_recovered_name;
 use apex_replica::model::comparison::{Description, Mode};
 use apex_replica::model::entry::BufferKind;
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::comparison::{
+use apex_replica::protocol::comparison::{
     ComparisonRequest, Content, NO_FILE, Pairing, Show, name_for, subject,
 };
 use apex_replica::text::name;
@@ -24,7 +23,6 @@ use crate::exec::path::resolve;
 const USAGE: &str = "Compare takes one file, two files or two directories";
 
 pub(crate) fn compare(cx: &mut Context<'_>, call: &Call) -> Result {
-    comparisons::require_support(&cx.env)?;
     cx.env.require_lead()?;
     if call.argument == "-row" {
         return show_row(cx, call.view, Mode::Show);
@@ -105,7 +103,7 @@ fn compare_paths(cx: &mut Context<'_>, paths: [String; 2]) -> Result {
 
 /// Continues if the paths can be compared.
 fn pair(cx: &mut Context<'_>, paths: [String; 2], then: impl ThenWith<Pairing>) -> Result {
-    let request = ComparisonRequest::pair(paths).map(Request::Comparison);
+    let request = ComparisonRequest::pair(paths);
     cx.ask_typed(Purpose::Query, request, then)
 }
 
@@ -128,7 +126,8 @@ fn list(cx: &mut Context<'_>, list: List) -> Result {
 
 fn show_row(cx: &mut Context<'_>, view: ViewId, mode: Mode) -> Result {
     cx.task().moves_focus = mode == Mode::Focus;
-    let none = || Error::alert("no row to compare here; run Changes, or Compare on directories");
+    let none =
+        || Error::alert("no row to compare here; choose `Changes`, or Compare on directories");
     let (list, id) = lists::current(&cx.env, view).ok_or_else(none)?;
     if list == changes::LIST {
         return changes::show_row(cx, view, mode);

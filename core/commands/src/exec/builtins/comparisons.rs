@@ -4,10 +4,9 @@ use alloc::boxed::Box;
 
 use apex_replica::ids::BufferId;
 use apex_replica::model::comparison::Mode;
-use apex_replica::protocol::features::Feature;
-use apex_replica::protocol::v2::extension::comparison::{ComparisonRequest, Show};
-use apex_replica::protocol::v2::extension::{self, Request};
-use apex_replica::protocol::v2::{Answer, ClientMessage};
+use apex_replica::protocol::Answer;
+use apex_replica::protocol::comparison::{ComparisonRequest, Show};
+use apex_replica::protocol::request::{FileRequest, Request};
 use apex_replica::replica::windows::sides;
 
 use crate::exec::context::{Context, Purpose, ThenWith};
@@ -17,14 +16,7 @@ use crate::exec::error::Result;
 
 /// Returns whether the daemon can be asked for a comparison now.
 pub(crate) fn is_available(env: &Env<'_>) -> bool {
-    require_support(env).is_ok() && !env.is_offline()
-}
-
-pub(crate) fn require_support(env: &Env<'_>) -> Result {
-    if !env.has_extensions || !env.node().daemon_features().has(Feature::Comparisons) {
-        return Err(extension::unsupported().into());
-    }
-    Ok(())
+    !env.is_offline()
 }
 
 pub(crate) fn show(cx: &mut Context<'_>, show: Show) -> Result {
@@ -32,15 +24,16 @@ pub(crate) fn show(cx: &mut Context<'_>, show: Show) -> Result {
     ask(
         cx,
         mode,
-        Request::Comparison(ComparisonRequest::Show(Box::new(show))),
+        Request::File(FileRequest::Comparison(ComparisonRequest::Show(Box::new(
+            show,
+        )))),
     )
 }
 
 /// Sends a request that the daemon answers by showing a comparison.
 pub(crate) fn ask(cx: &mut Context<'_>, mode: Mode, request: Request) -> Result {
-    require_support(&cx.env)?;
     cx.task().moves_focus = mode == Mode::Focus;
-    cx.ask_extension(Purpose::Query, request, move |cx, reply| {
+    cx.ask(Purpose::Query, request, move |cx, reply| {
         reply.answer?;
         if mode == Mode::Focus {
             cx.task().focused = cx.env.focus;
@@ -52,8 +45,7 @@ pub(crate) fn ask(cx: &mut Context<'_>, mode: Mode, request: Request) -> Result 
 /// Continues with a file's buffer, without opening a window. The daemon unloads it when it has
 /// been compared and has no window left.
 pub(crate) fn with_file(cx: &mut Context<'_>, path: &str, then: impl ThenWith<BufferId>) -> Result {
-    let message = |request| ClientMessage::FileOpen {
-        request,
+    let message = FileRequest::Open {
         directory: "/".into(),
         path: path.into(),
     };

@@ -13,7 +13,8 @@ use apex_replica::ids::{BufferId, ColumnId, ViewId};
 use apex_replica::model::buffer::is_errors_name;
 use apex_replica::model::entry::{BufferKind, LayoutOp};
 use apex_replica::model::layout::WEIGHT_DEFAULT;
-use apex_replica::protocol::v2::{Answer, ClientMessage, Run};
+use apex_replica::protocol::request::ProcessRequest;
+use apex_replica::protocol::{Answer, Run};
 use apex_replica::replica::node::{Node, NodeError};
 use apex_replica::replica::windows::{self, Placement};
 use apex_replica::replica::{buffers, rewriting};
@@ -51,7 +52,7 @@ pub(crate) fn dump(cx: &mut Context<'_>, call: &Call) -> Result {
         command,
         environment: Vec::new(),
     };
-    let message = |request| ClientMessage::Run { request, run };
+    let message = ProcessRequest::Run(run);
     cx.ask(Purpose::Other, message, |cx, reply| {
         if let Answer::Started(process) = reply.answer? {
             cx.task().report.required = Some(process);

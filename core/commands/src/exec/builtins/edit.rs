@@ -20,8 +20,9 @@ use core::mem;
 use apex_replica::ids::{Shard, ViewId};
 use apex_replica::limits::EDIT_LEN_MAX;
 use apex_replica::model::preset;
-use apex_replica::protocol::v2::extension::shell::USER_SHELL;
-use apex_replica::protocol::v2::{Answer, ClientMessage, ErrorCode};
+use apex_replica::protocol::request::FileRequest;
+use apex_replica::protocol::shell::USER_SHELL;
+use apex_replica::protocol::{Answer, ErrorCode};
 use apex_replica::replica::private::is_private_name;
 use apex_replica::text::name::{one_line, quote, unquote};
 
@@ -377,11 +378,7 @@ fn fetch(cx: &mut Context<'_>, script: Script, source: Source) -> Result {
                     format!("{path} is private and this buffer is not; run Private here first");
                 return resume(cx, script, Err(Error::logged(message)));
             }
-            let message = |request| ClientMessage::FileRead {
-                request,
-                directory,
-                path,
-            };
+            let message = FileRequest::Read { directory, path };
             cx.ask(Purpose::Capture, message, |cx, reply| {
                 fetched(cx, script, OnFailure::Keep, reply)
             })

@@ -14,7 +14,8 @@ use apex_replica::ids::{BufferId, Shard, ViewId};
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::{BufferKind, BufferOp, SaveCause};
 use apex_replica::model::preset;
-use apex_replica::protocol::v2::{ClientMessage, ErrorCode};
+use apex_replica::protocol::ErrorCode;
+use apex_replica::protocol::request::{self, FileRequest};
 use apex_replica::replica::node::NodeError;
 use apex_replica::replica::{undo, windows};
 use apex_replica::text::name::{list, unquote};
@@ -275,17 +276,13 @@ pub(crate) fn write(cx: &mut Context<'_>, mut save: Save) -> Result {
     let epoch = cx.env.node().log().epoch(Shard::Buffer(buffer));
     let path = save.path.clone();
     let is_own = path.is_none();
-    let message = |request| ClientMessage::FilePut {
-        request,
-        buffer,
-        version,
-        epoch,
+    let message = FileRequest::Save(request::Save {
         path,
         is_forced,
-        cause,
-    };
+        ..request::Save::new(buffer, version, epoch, cause)
+    });
     cx.ask(Purpose::Put(buffer, version), message, move |cx, reply| {
-        let mut error = match reply.answer {
+        let error = match reply.answer {
             Ok(_) if is_own => {
                 if save.fenced_text.as_ref().is_some_and(|it| *it != text) {
                     let note = format!("saved late, together with later edits: {}", save.name);
@@ -314,11 +311,8 @@ pub(crate) fn write(cx: &mut Context<'_>, mut save: Save) -> Result {
         };
         restore_name(cx, &save)?;
         report_beside(cx, buffer);
-        if error.code == ErrorCode::ChangedOnDisk {
-            error.advise_overwrite();
-            if is_own && save.former_name.is_none() {
-                cx.attempt(|cx| disk::show_conflict(cx, buffer, cause));
-            }
+        if error.code == ErrorCode::ChangedOnDisk && is_own && save.former_name.is_none() {
+            cx.attempt(|cx| disk::show_conflict(cx, buffer, cause));
         }
         let error = sudo::offer(cx, &save, error.into());
         refusal::report(cx, save, error)
@@ -393,7 +387,7 @@ pub(crate) fn get(cx: &mut Context<'_>, view: ViewId, is_forced: bool) -> Result
 }
 
 pub(crate) fn reload(cx: &mut Context<'_>, buffer: BufferId) -> Result {
-    let message = |request| ClientMessage::FileGet { request, buffer };
+    let message = FileRequest::Reload(buffer);
     cx.ask(Purpose::Get(buffer), message, move |cx, reply| {
         reply.answer.inspect_err(|_| report_beside(cx, buffer))?;
         disk::close(cx, buffer)

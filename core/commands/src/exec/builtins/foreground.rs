@@ -6,9 +6,8 @@ use alloc::vec::Vec;
 
 use apex_replica::ids::{BufferId, ViewId};
 use apex_replica::model::buffer::Buffer;
-use apex_replica::protocol::features::Feature;
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::agent::{AgentRequest, Root};
+use apex_replica::protocol::agent::{AgentRequest, Root};
+use apex_replica::protocol::request::{FileRequest, Request};
 
 use super::edit;
 use crate::exec::context::{Context, Purpose};
@@ -45,9 +44,6 @@ fn await_exit(cx: &mut Context<'_>) -> Result {
 
 /// Reloads the files that have changed on disk, except those with unsaved changes.
 pub(crate) fn reload_changed(cx: &mut Context<'_>) -> Result {
-    if !cx.env.has_extensions || !cx.env.node().daemon_features().has(Feature::AgentDisk) {
-        return Ok(());
-    }
     cx.task().title = "reloading".into();
     cx.task().moves_focus = true;
     cx.join(require_connection);
@@ -60,9 +56,9 @@ pub(crate) fn reload_changed(cx: &mut Context<'_>) -> Result {
     for file in files {
         // Unlike `Get`, this request spares what another UI types meanwhile.
         let root = Root::ProjectOf(cx.task().directory.clone());
-        let request = Request::Agent(root, AgentRequest::Reload(file));
+        let request = Request::File(FileRequest::Agent(root, AgentRequest::Reload(file)));
         // The buffer of a file that was removed stays as it is, which is no failure.
-        cx.ask_extension(Purpose::Query, request, |_, _| Ok(()))?;
+        cx.ask(Purpose::Query, request, |_, _| Ok(()))?;
     }
     Ok(())
 }

@@ -4,8 +4,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::shell::ShellRequest;
+use apex_replica::protocol::request::ProcessRequest;
 
 use super::{edit, shell};
 use crate::exec::call::Call;
@@ -16,17 +15,17 @@ pub(crate) fn local(cx: &mut Context<'_>, call: &Call) -> Result {
     cx.env.require_lead()?;
     let (message, request) = if call.argument == "--reset" {
         let message = "removed all changes made by Local".into();
-        (message, ShellRequest::ResetVariables)
+        (message, ProcessRequest::ResetVariables)
     } else if let Some(names) = changed_names(&call.argument) {
         let message = format!("changed {} for new programs", names.join(", "));
         let variables = shell::variables(&cx.env, call.view, false);
         let run = shell::describe(cx, &call.argument, variables);
-        (message, ShellRequest::SetVariables { run, names })
+        (message, ProcessRequest::SetVariables(run, names))
     } else {
         cx.expect_output(cx.env.state().is_confidential_view(call.view));
         return edit::shell_command(cx, call.view, &call.argument, None);
     };
-    cx.ask_extension(Purpose::Open, Request::Shell(request), move |cx, reply| {
+    cx.ask(Purpose::Open, request, move |cx, reply| {
         // The error may quote a value, so it must not reach the journaled error window.
         reply.answer.map_err(|error| Error::alert(error.message))?;
         cx.status(message);

@@ -5,16 +5,14 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use apex_replica::ids::ViewId;
-use apex_replica::protocol::features::Feature;
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::shell::{Mention, Origin, ShellRequest};
-use apex_replica::protocol::v2::extension::typed::{Lines, Typed};
+use apex_replica::protocol::request::FileRequest;
+use apex_replica::protocol::shell::{Mention, Origin};
+use apex_replica::protocol::typed::{Lines, Typed};
 use apex_replica::text::name;
 
 use crate::exec::context::{Context, Purpose, ThenWith};
 use crate::exec::error::{Error, Result};
 use crate::exec::location::Location;
-use crate::exec::origin;
 use crate::exec::path::join;
 
 /// A location, and what its names are relative to.
@@ -61,36 +59,15 @@ pub(super) fn first(
         return then(cx, None);
     }
     let directory = cx.env.directory(view);
-    let can_search =
-        cx.env.has_extensions && cx.env.node().daemon_features().has(Feature::Extensions);
-    if cx.env.is_offline() || !can_search {
+    if cx.env.is_offline() {
         return probe(cx, &directory, references, then);
     }
     let mentions = references.iter();
     let mentions = mentions.map(|(location, origin)| (mention(location), origin.clone()));
-    let typed = ShellRequest::locate_from(directory.clone(), mentions.collect());
-    let Typed { request, codec } = typed.map(Request::Shell);
-    cx.ask_extension(Purpose::Open, request, move |cx, reply| {
-        if let Ok(answer) = reply.answer {
-            let lines = codec.decode(&answer).ok();
-            return then(cx, lines.and_then(|lines| parse(&references, &lines)));
-        }
-        // An older daemon cannot be told origins, so it is given the likeliest paths.
-        let mention = |(location, origin): &Reference| {
-            let mut mention = mention(location);
-            if !origin::is_here(origin) {
-                let path = |name: &String| expected_path(&directory, name, origin);
-                mention.names = location.names.iter().map(path).collect();
-            }
-            mention
-        };
-        let mentions = references.iter().map(mention).collect();
-        let typed = ShellRequest::locate(directory, mentions);
-        let Typed { request, codec } = typed.map(Request::Shell);
-        cx.ask_extension(Purpose::Open, request, move |cx, reply| {
-            let lines = reply.answer.and_then(|answer| codec.decode(&answer)).ok();
-            then(cx, lines.and_then(|lines| parse(&references, &lines)))
-        })
+    let Typed { request, codec } = FileRequest::locate(directory, mentions.collect());
+    cx.ask(Purpose::Open, request, move |cx, reply| {
+        let lines = reply.answer.and_then(|answer| codec.decode(&answer)).ok();
+        then(cx, lines.and_then(|lines| parse(&references, &lines)))
     })
 }
 

@@ -10,7 +10,7 @@ use apex_replica::ids::{Shard, ViewId};
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::BufferKind;
 use apex_replica::model::rule::Action;
-use apex_replica::protocol::v2::extension::shell::{Convention, Origin};
+use apex_replica::protocol::shell::{Convention, Origin};
 use apex_replica::replica::windows;
 use apex_replica::sam::address::user as address;
 use apex_replica::text::name::unquote;
@@ -73,7 +73,7 @@ impl Fallback {
         Ok(Self {
             locations,
             origin: origin.unwrap_or_default(),
-            needle: Some(needle).filter(|_| !(is_output && printed.iter().any(is_clicked))),
+            needle: (!(is_output && printed.iter().any(is_clicked))).then_some(needle),
         })
     }
 

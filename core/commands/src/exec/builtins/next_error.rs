@@ -12,9 +12,9 @@ use apex_replica::ids::{ViewId, WindowId};
 use apex_replica::model::buffer::{Buffer, is_errors_name};
 use apex_replica::model::decoration::Diagnostic;
 use apex_replica::model::entry::BufferKind;
-use apex_replica::protocol::v2::Answer;
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::typed::Typed;
+use apex_replica::protocol::Answer;
+use apex_replica::protocol::request::ToolRequest;
+use apex_replica::protocol::typed::Typed;
 use apex_replica::replica::anchor::{Anchor, Gravity, Revision};
 use apex_replica::sam::address::user as address;
 use apex_replica::text::{Span, Text};
@@ -356,8 +356,8 @@ impl Step {
     }
 
     fn try_diagnostics(self, cx: &mut Context<'_>) -> Result {
-        let Typed { request, codec } = Request::diagnostics();
-        cx.ask_extension(Purpose::Open, request, move |cx, reply| {
+        let Typed { request, codec } = ToolRequest::diagnostics();
+        cx.ask(Purpose::Open, request, move |cx, reply| {
             let all = reply.answer.and_then(|answer| codec.decode(&answer));
             let mut all = all.unwrap_or_default();
             let elsewhere = cx.elsewhere();

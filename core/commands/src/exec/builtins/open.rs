@@ -11,12 +11,11 @@ use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::BufferKind;
 use apex_replica::model::place::Place;
 use apex_replica::model::records::{INCLUDE_PATH, PROJECT_TERMINAL};
-use apex_replica::protocol::features::Feature;
-use apex_replica::protocol::v2::extension::typed::{Lines, Opened, Typed};
-use apex_replica::protocol::v2::extension::{self, Request};
-use apex_replica::protocol::v2::{Answer, ClientMessage};
+use apex_replica::protocol::Answer;
+use apex_replica::protocol::request::{DaemonRequest, FileRequest};
+use apex_replica::protocol::typed::{Lines, Opened, Typed};
 use apex_replica::replica::anchor::{Anchor, Gravity};
-use apex_replica::replica::private::{self, is_private_name};
+use apex_replica::replica::private::is_private_name;
 use apex_replica::replica::rewriting;
 use apex_replica::replica::tag_text::split_tag;
 use apex_replica::replica::windows::{self, Placement};
@@ -79,15 +78,12 @@ pub(crate) fn open_named(cx: &mut Context<'_>, name: &str, target: Target) -> Re
 
 pub(crate) fn open(cx: &mut Context<'_>, directory: &str, path: &str, target: Target) -> Result {
     if target.is_private || is_private_name(cx.env.state(), &join(directory, path)) {
-        if !cx.env.node().daemon_features().has(Feature::PrivateBuffers) {
-            return Err(private::unsupported().into());
-        }
         cx.task().is_private = true;
     }
 
     if target.is_private {
-        let Typed { request, codec } = Request::open_private(join(directory, path));
-        return cx.ask_extension(Purpose::Open, request, move |cx, reply| {
+        let Typed { request, codec } = FileRequest::open_private(join(directory, path));
+        return cx.ask(Purpose::Open, request, move |cx, reply| {
             let Ok(file) = codec.decode(&reply.answer?) else {
                 return Ok(());
             };
@@ -95,8 +91,7 @@ pub(crate) fn open(cx: &mut Context<'_>, directory: &str, path: &str, target: Ta
         });
     }
 
-    let message = |request| ClientMessage::FileOpen {
-        request,
+    let message = FileRequest::Open {
         directory: directory.into(),
         path: path.into(),
     };
@@ -113,12 +108,9 @@ pub(crate) fn settings_file(cx: &mut Context<'_>, call: &Call) -> Result {
         ));
     }
     cx.env.require_lead()?;
-    if !cx.env.node().daemon_features().has(Feature::SettingsFile) {
-        return Err(extension::unsupported().into());
-    }
 
-    let Typed { request, codec } = Request::settings_file();
-    cx.ask_extension(Purpose::Open, request, move |cx, reply| {
+    let Typed { request, codec } = DaemonRequest::settings_file();
+    cx.ask(Purpose::Open, request, move |cx, reply| {
         let Ok(Lines(lines)) = codec.decode(&reply.answer?) else {
             return Ok(());
         };

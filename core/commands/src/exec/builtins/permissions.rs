@@ -14,11 +14,10 @@ use apex_replica::model::records::{
 };
 use apex_replica::model::reserved;
 use apex_replica::model::tool::Standing;
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::trust::Action;
-use apex_replica::protocol::v2::extension::typed::{Lines, Typed};
-use apex_replica::protocol::v2::wording::Availability;
-use apex_replica::protocol::v2::{Answer, ClientMessage, Query, ToolInfo, ToolOrder};
+use apex_replica::protocol::request::DaemonRequest;
+use apex_replica::protocol::trust::Action;
+use apex_replica::protocol::typed::{Lines, Typed};
+use apex_replica::protocol::{RunState, ToolInfo, ToolOrder};
 use apex_replica::text::Span;
 use apex_replica::text::name::{one_line, quote, split_quoted, unquote};
 
@@ -62,12 +61,12 @@ fn answer_tool(cx: &mut Context<'_>, call: &Call, is_granted: bool) -> Result {
     let order = order
         .ok_or_else(|| Error::alert("Grant and Deny need a tool name, as in `Grant words`"))?;
     let (ToolOrder::Grant(tool) | ToolOrder::GrantNeeded(tool)) = order.clone() else {
-        return cx.request(|request| ClientMessage::Tool { request, order });
+        return cx.request(DaemonRequest::ManageTool(order));
     };
 
     // The next keys may run a command of the tool.
     cx.task().moves_focus = true;
-    let message = |request| ClientMessage::Tool { request, order };
+    let message = DaemonRequest::ManageTool(order);
     cx.ask(Purpose::Other, message, |cx, reply| {
         reply.answer?;
         await_grant(cx, tool)
@@ -116,33 +115,29 @@ pub(crate) fn format_on_save(cx: &mut Context<'_>, call: &Call) -> Result {
         _ => return Err(Error::alert("usage: FormatOnSave [on|off]")),
     };
 
-    let list = |request| ClientMessage::Query {
-        request,
-        session: None,
-        query: Query::Tools,
-    };
-    cx.ask(Purpose::Query, list, move |cx, reply| {
-        let Answer::Tools(all) = reply.answer? else {
-            return Ok(());
-        };
-        let tools = tools_for_saving(cx.env.state().meta(), &all);
-        if !is_on {
-            let orders = tools.filter_map(order_to_stop).collect();
-            return send_orders(cx, orders, "saving no longer formats or tidies");
-        }
+    cx.ask_typed(
+        Purpose::Query,
+        DaemonRequest::list_tools(),
+        move |cx, all| {
+            let tools = tools_for_saving(cx.env.state().meta(), &all);
+            if !is_on {
+                let orders = tools.filter_map(order_to_stop).collect();
+                return send_orders(cx, orders, "saving no longer formats or tidies");
+            }
 
-        let orders = Vec::from_iter(tools.map(|(_, name)| ToolOrder::Grant(name)));
-        if orders.is_empty() {
-            return Err(Error::alert(
-                "no tool can format on save; see `apex doctor`",
-            ));
-        }
-        send_orders(
-            cx,
-            orders,
-            "saving now formats and tidies; FormatOnSave off undoes this",
-        )
-    })
+            let orders = Vec::from_iter(tools.map(|(_, name)| ToolOrder::Grant(name)));
+            if orders.is_empty() {
+                return Err(Error::alert(
+                    "no tool can format on save; see `apex doctor`",
+                ));
+            }
+            send_orders(
+                cx,
+                orders,
+                "saving now formats and tidies; FormatOnSave off undoes this",
+            )
+        },
+    )
 }
 
 /// Returns the tools whose grants decide whether saving formats, each with its name in an order.
@@ -155,21 +150,19 @@ fn tools_for_saving<'a>(
             // A user's tool that is not granted comes first, and an order by name would go to it.
             let active = namesakes
                 .iter()
-                .rposition(|it| it.availability() != Availability::Invalid)?;
+                .rposition(|it| it.state != RunState::Invalid)?;
             let tool = &namesakes[active];
             let name = if active == 0 { &tool.name } else { &tool.path };
 
-            let is_older_daemon = TOOL_STANDING.at(&tool.name).get(meta).is_none();
-            let is_for_saving = FORMATS_ON_SAVE.at(&tool.name).get(meta).is_some()
-                || is_older_daemon && ON_SAVE_TOOLS.contains(&tool.name.as_str());
+            let is_for_saving = FORMATS_ON_SAVE.at(&tool.name).get(meta).is_some();
             is_for_saving.then(|| (tool, name.clone()))
         })
 }
 
 /// Returns the order that stops a tool from running on save. A formatter still works on request.
 fn order_to_stop((tool, name): (&ToolInfo, String)) -> Option<ToolOrder> {
-    match tool.availability() {
-        Availability::NotGranted | Availability::Denied | Availability::Invalid => None,
+    match tool.state {
+        state if state.is_disabled() => None,
         _ if tool.name == TIDIER => Some(ToolOrder::Revoke(name)),
         _ => Some(ToolOrder::GrantNeeded(name)),
     }
@@ -182,7 +175,7 @@ fn send_orders(cx: &mut Context<'_>, mut orders: Vec<ToolOrder>, done: &'static 
         return Ok(());
     }
     let order = orders.remove(0);
-    let message = |request| ClientMessage::Tool { request, order };
+    let message = DaemonRequest::ManageTool(order);
     cx.ask(Purpose::Other, message, move |cx, reply| {
         reply.answer?;
         send_orders(cx, orders, done)
@@ -198,7 +191,7 @@ pub fn files_answer(tool: &str, root: &str) -> String {
 pub(crate) fn trust(cx: &mut Context<'_>, call: &Call) -> Result {
     let argument = call.argument.trim();
     match argument.split_once(' ').unwrap_or((argument, "")) {
-        ("--list", "") => ask_trust(cx, Purpose::Query, Request::list_trust()),
+        ("--list", "") => ask_trust(cx, Purpose::Query, DaemonRequest::list_trust()),
         ("--revoke", rest) => set_trust(cx, call, Action::Revoke, rest),
         _ => set_trust(cx, call, Action::Trust, argument),
     }
@@ -231,7 +224,7 @@ fn set_trust(cx: &mut Context<'_>, call: &Call, action: Action, argument: &str) 
     }
 
     let named = unquote(named);
-    let request = Request::set_trust(tool, action, absolute(cx, &named), !named.is_empty());
+    let request = DaemonRequest::set_trust(tool, action, absolute(cx, &named), !named.is_empty());
     ask_trust(cx, Purpose::Other, request)
 }
 
@@ -249,7 +242,7 @@ fn set_access(cx: &mut Context<'_>, action: Action, kind: AccessKind, arguments:
         AccessKind::Connect => named.into(),
         AccessKind::Read | AccessKind::Change | AccessKind::Secret => absolute(cx, &named),
     };
-    let request = Request::set_access(tool, Access { kind, target }, action);
+    let request = DaemonRequest::set_access(tool, Access { kind, target }, action);
     ask_trust(cx, Purpose::Other, request)
 }
 
@@ -305,9 +298,9 @@ fn answer_in_question(env: &Env<'_>, call: &Call) -> Result<String> {
         .ok_or_else(|| Error::alert("name the project, or middle-click one of the answers"))
 }
 
-fn ask_trust(cx: &mut Context<'_>, purpose: Purpose, typed: Typed<Request, Lines>) -> Result {
+fn ask_trust(cx: &mut Context<'_>, purpose: Purpose, typed: Typed<DaemonRequest, Lines>) -> Result {
     let Typed { request, codec } = typed;
-    cx.ask_extension(purpose, request, move |cx, reply| {
+    cx.ask(purpose, request, move |cx, reply| {
         let answer = reply.answer.map_err(|error| Error::alert(error.message))?;
         if let Ok(Lines(lines)) = codec.decode(&answer) {
             show_trust(cx, &lines);

@@ -8,7 +8,7 @@ use apex_replica::ids::{BufferId, Shard, Version, ViewId, WindowId};
 use apex_replica::limits::PIECE_LEN_MAX;
 use apex_replica::model::buffer::is_recovered_name;
 use apex_replica::model::comparison::{Description, Mode};
-use apex_replica::protocol::v2::extension::comparison::{Content, Show};
+use apex_replica::protocol::comparison::{Content, Show};
 use apex_replica::replica::rewriting::{self, Rewrite};
 use apex_replica::replica::windows;
 use apex_replica::text::conflict::block::{Block, Mismatch};

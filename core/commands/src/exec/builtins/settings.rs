@@ -10,9 +10,6 @@ use apex_replica::model::entry::{BufferKind, MetaOp};
 use apex_replica::model::format::{Eol, EolCounts, Reformat, charset_of};
 use apex_replica::model::records::INCLUDE_PATH;
 use apex_replica::model::state::State;
-use apex_replica::protocol::features::Feature;
-use apex_replica::protocol::v2::ClientMessage;
-use apex_replica::protocol::v2::extension;
 use apex_replica::replica::{buffers, undo};
 use apex_replica::settings::BufferSettings;
 use apex_replica::settings::indent::{self, Indent};
@@ -91,7 +88,7 @@ pub(crate) fn indent(cx: &mut Context<'_>, call: &Call) -> Result {
             };
             // The next key depends on it.
             cx.task().moves_focus = true;
-            cx.request(|request| ClientMessage::MetaRequest { request, op })
+            cx.request(op)
         }
         unit if Indent::parse(unit).is_some() => set(cx, body, indent::SETTING, unit.into()),
         _ => Err(Error::alert(
@@ -154,7 +151,6 @@ pub(crate) fn private(cx: &mut Context<'_>, call: &Call) -> Result {
         .filter(|body| cx.env.terminal(*body).is_none())
         .ok_or_else(|| Error::alert("Private needs a text window; a terminal cannot be private"))?;
     let (id, buffer) = cx.env.buffer(body)?;
-    cx.env.node().require_private_support()?;
     if buffer.is_private() {
         cx.status("this buffer is already private");
         return Ok(());
@@ -196,10 +192,6 @@ pub(crate) fn encoding(cx: &mut Context<'_>, call: &Call) -> Result {
     if name.is_empty() {
         cx.say(&format!("Encoding {}", charset_of(cx.env.buffer(body)?.1)));
         return Ok(());
-    }
-    if !cx.env.node().daemon_features().has(Feature::Encodings) {
-        // It would write UTF-8 whatever the setting says.
-        return Err(extension::unsupported().into());
     }
     let plan = move |buffer: &Buffer| (buffer.version(), Reformat::encoding(buffer, &name), name);
     cx.with_lease(body, move |cx| {

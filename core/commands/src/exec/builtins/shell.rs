@@ -11,9 +11,9 @@ use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::{Body, WindowOp};
 use apex_replica::model::records;
 use apex_replica::model::term::program_of;
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::typed::{Opened, Typed};
-use apex_replica::protocol::v2::{Answer, ClientMessage, Pipe, PipeInput, PipeOutput, Run};
+use apex_replica::protocol::request::{ProcessRequest, TerminalRequest};
+use apex_replica::protocol::typed::{Opened, Typed};
+use apex_replica::protocol::{Answer, Pipe, PipeInput, PipeOutput, Run};
 use apex_replica::text::Span;
 
 use super::open::{self, Target};
@@ -62,7 +62,7 @@ pub(super) fn describe(cx: &mut Context<'_>, command: &str, environment: Variabl
 /// Starts a command whose output goes to the error window.
 pub(super) fn run(cx: &mut Context<'_>, command: &str, environment: Variables) -> Result {
     let run = describe(cx, command, environment);
-    cx.request(|request| ClientMessage::Run { request, run })
+    cx.request(ProcessRequest::Run(run))
 }
 
 /// Like [`run`], with the window's selection as standard input.
@@ -82,7 +82,7 @@ pub(super) fn run_on_selection(
         input,
         output: PipeOutput::Errors,
     };
-    cx.request(|request| ClientMessage::Pipe { request, pipe })
+    cx.request(ProcessRequest::Pipe(pipe))
 }
 
 /// Returns a part of a view's text as the input of a command.
@@ -111,7 +111,7 @@ pub(super) fn capture(
         input,
         output: PipeOutput::Answer,
     };
-    let message = |request| ClientMessage::Pipe { request, pipe };
+    let message = ProcessRequest::Pipe(pipe);
     cx.ask(Purpose::Capture, message, then)
 }
 
@@ -145,7 +145,7 @@ pub(crate) fn win(cx: &mut Context<'_>, call: &Call) -> Result {
     let command = format!("apex win {}", call.argument);
     let run = describe(cx, command.trim_end(), program_variables(&cx.env, call));
     let known = cx.env.state().windows().map(|(id, _)| id).collect();
-    let message = |request| ClientMessage::Run { request, run };
+    let message = ProcessRequest::Run(run);
     cx.ask(Purpose::Other, message, |cx, reply| match reply.answer? {
         Answer::Started(process) if cx.task().script.is_none() => focus_win(cx, process, known),
         _ => Ok(()),
@@ -202,12 +202,7 @@ pub(crate) fn in_project(cx: &mut Context<'_>, root: String) -> Result {
 
 fn open_terminal(cx: &mut Context<'_>, run: Run, target: Target) -> Result {
     let (columns, rows) = INITIAL_SIZE;
-    let message = |request| ClientMessage::TermNew {
-        request,
-        run,
-        columns,
-        rows,
-    };
+    let message = TerminalRequest::Open(run, (columns, rows));
     cx.ask(Purpose::Open, message, |cx, reply| {
         if let Ok(Answer::Opened { buffer, .. }) = reply.answer {
             let process = ProcessId::new(buffer.term().raw());
@@ -222,8 +217,8 @@ fn open_terminal(cx: &mut Context<'_>, run: Run, target: Target) -> Result {
 pub(crate) fn restart(cx: &mut Context<'_>, view: ViewId) -> Result {
     cx.env.require_lead()?;
     let old = cx.env.buffer(view)?.0;
-    let Typed { request, codec } = Request::restart_shell(old.term());
-    cx.ask_extension(Purpose::Open, request, move |cx, reply| {
+    let Typed { request, codec } = TerminalRequest::restart_shell(old.term());
+    cx.ask(Purpose::Open, request, move |cx, reply| {
         let Ok(Opened { buffer, .. }) = codec.decode(&reply.answer?) else {
             return Ok(());
         };
@@ -264,7 +259,7 @@ pub(crate) fn kill(cx: &mut Context<'_>, call: &Call) -> Result {
     }
     processes
         .into_iter()
-        .try_for_each(|process| cx.request(|request| ClientMessage::Kill { request, process }))
+        .try_for_each(|process| cx.request(ProcessRequest::Kill(process)))
 }
 
 fn processes_to_kill(env: &Env<'_>, view: ViewId, name: &str) -> Vec<ProcessId> {

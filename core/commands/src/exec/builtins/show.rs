@@ -28,29 +28,25 @@ pub(crate) fn follow(cx: &mut Context<'_>, right: Right, change: Change) -> Resu
         let len = cx.env.buffer(view)?.1.text().len();
         return open::reveal(cx, view, at.clamped(len));
     }
-    if matches!(&change, Change::Open { address, .. } if Change::address_beside(address).is_some())
-    {
+    if matches!(change, Change::OpenBeside { .. }) {
         cx.task().right = Right::Waived;
         if open::is_in_file(&cx.env) {
             return Ok(());
         }
     }
     cx.with_lead(Vec::new(), move |cx| match change {
-        Change::Open { path, address } => {
-            let beside = Change::address_beside(&address);
+        Change::Open { path, address } | Change::OpenBeside { path, address } => {
             let target = Target {
                 dialect: Some(Dialect::Raw),
-                ..Target::at(beside.unwrap_or(&address))
+                ..Target::at(&address)
             };
             open::open(cx, "/", &path, target)
         }
         Change::Look { window, text } => look::look_for_tool(cx, ViewId::Body(window), &text),
         // Even the focused window waits, or an earlier change would take the focus from it later.
         Change::Show { buffer, address } => cx.ask_keyboard(move |cx, _| show(cx, buffer, address)),
+        Change::Compare(_, comparing) => focus_comparison(cx, &comparing),
         _ => {
-            if let Some(comparing) = change.comparing() {
-                return focus_comparison(cx, &comparing);
-            }
             let docking = change.docking();
             let panel = docking.and_then(|it| cx.env.state().buffer_named(it.name));
             panel.map_or(Ok(()), |buffer| show(cx, buffer, String::new()))

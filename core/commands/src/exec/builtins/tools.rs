@@ -9,7 +9,7 @@ use apex_replica::ids::{AttachmentId, ExecId, Version, ViewId};
 use apex_replica::model::entry::{Exec, MetaOp};
 use apex_replica::model::meta::Meta;
 use apex_replica::model::plumb::{self, ANSWER_MS, CLAIM_MS, DECLINED_MS};
-use apex_replica::protocol::v2::{ClientMessage, ErrorCode};
+use apex_replica::protocol::ErrorCode;
 use apex_replica::replica::anchor::{Anchor, Gravity};
 use apex_replica::settings::claims;
 use apex_replica::text::Span;
@@ -63,7 +63,7 @@ fn send(cx: &mut Context<'_>, mut exec: Exec) -> Result {
     let at = Anchor::new(revision, exec.at, Gravity::Inward);
     let was_dot = exec.at == cx.env.dot(exec.view);
     let op = MetaOp::Exec(Box::new(exec.clone()));
-    let message = |request| ClientMessage::MetaRequest { request, op };
+    let message = op;
     cx.ask(Purpose::Other, message, move |cx, reply| {
         match reply.answer {
             // It has not run, because the edits before it were overtaken.
@@ -161,7 +161,7 @@ fn offer(cx: &mut Context<'_>, exec: Exec, otherwise: impl Then) -> Result {
     };
     // The tools' time starts with the daemon's answer. Otherwise a slow link would use it up, and a
     // command that a tool has taken would run a second time.
-    let message = |request| ClientMessage::MetaRequest { request, op };
+    let message = op;
     let tools = takers(cx.env.state().meta(), &exec);
     let word = exec.text.split_whitespace().next().unwrap_or_default();
     cx.task().title = if exec.is_look { "Look" } else { word }.into();

@@ -15,8 +15,8 @@ use alloc::vec::Vec;
 
 use apex_replica::ids::ViewId;
 use apex_replica::model::comparison::Mode;
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::versions::VersionRequest;
+use apex_replica::protocol::request::Request;
+use apex_replica::protocol::versions::VersionRequest;
 use apex_replica::replica::undo::Direction;
 use apex_replica::text::name;
 

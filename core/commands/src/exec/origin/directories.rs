@@ -4,7 +4,7 @@ use alloc::string::String;
 use alloc::vec;
 use alloc::vec::Vec;
 
-use apex_replica::protocol::v2::extension::shell::Reach;
+use apex_replica::protocol::shell::Reach;
 
 use super::announcement::Announcement;
 use super::command_line::{CommandLine, HERE, resolve};
@@ -57,7 +57,7 @@ impl Directories {
             self.recipes.retain(|known| !paths.contains(known));
             self.recipes.splice(..0, paths.clone());
             self.recipes.truncate(DIRECTORY_COUNT_MAX);
-            self.last_recipe = Some((line.into(), paths)).filter(|_| !self.command.is_parallel);
+            self.last_recipe = (!self.command.is_parallel).then(|| (line.into(), paths));
         } else if self.last_recipe.is_some() && !line.contains(": ") && !line.starts_with(' ') {
             self.last_recipe = None;
         }
@@ -94,7 +94,7 @@ impl Directories {
     fn announce(&mut self, announcement: &Announcement<'_>) {
         self.recipes.clear();
         self.last_recipe = None;
-        let level = Some(announcement.level).filter(|_| announcement.program != "ninja");
+        let level = (announcement.program != "ninja").then_some(announcement.level);
         if level.is_none() || !announcement.is_entering {
             self.entered.retain(|entered| entered.level.is_some());
         }

@@ -11,7 +11,7 @@ use triomphe::Arc;
 use super::Buffer;
 use super::history::{Group, Groups, History};
 use crate::ids::BufferId;
-use crate::model::encoding::{Unread, encode, Window, take};
+use crate::model::encoding::{Unread, Window, encode, take};
 use crate::model::entry::BufferKind;
 use crate::text::TextBuilder;
 
@@ -79,12 +79,7 @@ impl Buffer {
         self.encode_part(id, part, window).is_some()
     }
 
-    fn encode_part<F: Flavor>(
-        &self,
-        id: BufferId,
-        part: Part,
-        flavor: F,
-    ) -> Option<F::Output> {
+    fn encode_part<F: Flavor>(&self, id: BufferId, part: Part, flavor: F) -> Option<F::Output> {
         let (top, below, undone) = self.history.parts();
         match part {
             Part::Front => {

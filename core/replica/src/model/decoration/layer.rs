@@ -127,18 +127,6 @@ impl Kind {
         }
     }
 
-    /// Returns whether interface 1.1 has it. The UIs of that release can decode no others.
-    #[must_use]
-    pub const fn is_basic(self) -> bool {
-        self.number() < Self::Inline.number() && !self.is_drawing()
-    }
-
-    /// Returns whether interface 1.3 added it.
-    #[must_use]
-    pub const fn is_drawing(self) -> bool {
-        self.number() >= Self::Cover.number() || matches!(self, Self::RankedSign(_))
-    }
-
     /// Returns whether it marks lines that can be folded.
     #[must_use]
     pub const fn is_fold(self) -> bool {
@@ -241,36 +229,6 @@ impl Layer {
     pub fn starting_in(&self, at: Span) -> &[Item] {
         let rest = self.starting_from(at.q0);
         &rest[..rest.partition_point(|item| item.at.q0 < at.q1)]
-    }
-
-    /// Returns the layer with only its [basic](Kind::is_basic) items, if it has others.
-    #[must_use]
-    pub fn reduced(&self) -> Option<Self> {
-        self.reduced_to(Kind::is_basic)
-    }
-
-    /// Returns the layer for a UI that knows only some kinds, if it has others.
-    #[must_use]
-    pub fn reduced_to(&self, is_known: fn(Kind) -> bool) -> Option<Self> {
-        let reduce = |item: &Item| {
-            let kind = match item.kind {
-                Kind::RankedSign(_) => Kind::Sign,
-                Kind::Ghost => Kind::Inline,
-                kind => kind,
-            };
-            is_known(kind).then(|| Item {
-                kind,
-                ..item.clone()
-            })
-        };
-        self.items
-            .iter()
-            .any(|item| !is_known(item.kind))
-            .then(|| Self {
-                version: self.version,
-                styles: self.styles.clone(),
-                items: self.items.iter().filter_map(reduce).collect(),
-            })
     }
 
     /// Returns its size in bytes, as limits count it.

@@ -102,7 +102,7 @@ fn items_stay_sorted_through_every_small_edit() {
 #[test]
 fn kinds_keep_their_numbers() {
     for (number, kind) in Kind::ALL.into_iter().enumerate() {
-        assert_eq!((kind.number(), kind.is_basic()), (number, number < 7));
+        assert_eq!(kind.number(), number);
     }
 }
 
@@ -143,16 +143,4 @@ fn new_text_is_never_concealed() {
     let mut hidden = layer(Kind::Conceal, "", &[[0, 2], [4, 6], [8, 10]]);
     hidden.apply(&[2, 5, 8].map(|q| Splice::new(Span::at(q), "x")));
     assert_eq!(spans(&hidden), [[0, 2], [11, 13]]);
-}
-
-#[test]
-fn an_older_ui_gets_the_nearest_kind_that_it_knows() {
-    for (kind, expected) in [
-        (Kind::RankedSign(-1), Some(Kind::Sign)),
-        (Kind::Ghost, Some(Kind::Inline)),
-        (Kind::Conceal, None),
-    ] {
-        let reduced = layer(kind, "", &[[0, 0]]).reduced_to(|it| !it.is_drawing());
-        assert_eq!(reduced.unwrap().items().first().map(|it| it.kind), expected);
-    }
 }

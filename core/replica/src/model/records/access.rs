@@ -23,7 +23,7 @@ impl Store for BTreeMap<String, String> {
 }
 
 /// A write to a setting. It converts into an operation on the metalog, a buffer or a window.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct Setting {
     /// The full key.
     pub key: String,

@@ -52,9 +52,6 @@ pub struct Spec {
     pub lifetime: Lifetime,
     /// Whether Undo and Redo restore it together with the text.
     pub is_undoable: bool,
-    /// Whether a leader that is too old to store it may drop it. Such a record is proposed along
-    /// with the result of a save or reload, which must not be refused for its sake.
-    pub is_optional: bool,
 }
 
 impl Spec {
@@ -70,17 +67,11 @@ impl Spec {
             owner,
             lifetime,
             is_undoable: false,
-            is_optional: false,
         }
     }
 
     pub(super) const fn undoable(mut self) -> Self {
         self.is_undoable = true;
-        self
-    }
-
-    pub(super) const fn optional(mut self) -> Self {
-        self.is_optional = true;
         self
     }
 

@@ -19,7 +19,7 @@ use crate::bytes::Bytes;
 use crate::ids::{BufferId, TermId};
 use crate::limits;
 use crate::model::buffer::parts::{Part, Reading};
-use crate::model::encoding::{Unread, encode, Window, take};
+use crate::model::encoding::{Unread, Window, encode, take};
 use crate::model::entry::{APPLY_VERSION, APPLY_VERSION_MIN};
 
 /// One part of a state.

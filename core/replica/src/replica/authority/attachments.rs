@@ -11,8 +11,7 @@ use crate::ids::{AttachmentId, ConnectionId, Millis, Place, Secret, SecretHash, 
 use crate::journal::KeptParty;
 use crate::limits;
 use crate::model::entry::AttachmentKind;
-use crate::protocol::features::Features;
-use crate::protocol::v2::{Hello, Resume};
+use crate::protocol::{Hello, Resume};
 use crate::small_map::SmallMap;
 
 /// Whether an attachment can be reached. It is detached, in either state, by removing it.
@@ -100,8 +99,6 @@ pub(super) struct Attachments {
     all: SmallMap<AttachmentId, Attachment>,
     /// An index of the connected ones.
     by_connection: SmallMap<ConnectionId, AttachmentId>,
-    /// The features of the connections that may be of another build.
-    features: SmallMap<ConnectionId, Features>,
     /// The connections whose UI has offered to share the session.
     sharing: BTreeSet<ConnectionId>,
 }
@@ -163,7 +160,6 @@ impl Attachments {
 
     /// Starts the grace period of a connection's attachment, and returns the attachment.
     pub(super) fn disconnect(&mut self, now: Millis, from: ConnectionId) -> Option<AttachmentId> {
-        self.features.remove(&from);
         self.sharing.remove(&from);
         let id = self.by_connection.remove(&from)?;
         let attachment = self.all.get_mut(&id)?;
@@ -222,17 +218,6 @@ impl Attachments {
 
     pub(super) fn is_ui(&self, id: AttachmentId) -> bool {
         matches!(self.role(id), Some(Role::Ui | Role::Watcher))
-    }
-
-    pub(super) fn set_features(&mut self, connection: ConnectionId, features: Features) {
-        self.features.insert(connection, features);
-    }
-
-    pub(super) fn features(&self, connection: ConnectionId) -> Features {
-        self.features
-            .get(&connection)
-            .copied()
-            .unwrap_or(Features::ALL)
     }
 
     pub(super) fn offer_sharing(&mut self, connection: ConnectionId) {

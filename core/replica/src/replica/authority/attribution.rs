@@ -12,10 +12,7 @@ use crate::limits::GRACE_UI_MS;
 use crate::model::entry::{BufferKind, Exec, MetaOp};
 use crate::model::plumb::DECLINED_MS;
 use crate::model::proposal::{Change, Proposal};
-use crate::protocol::features::Feature;
-use crate::protocol::v2::extension::cause::{
-    Attribution, Cause, Subject, moves_focus, needs_right,
-};
+use crate::protocol::cause::{Attribution, Cause, Subject, moves_focus, needs_right};
 use crate::settings::claims;
 
 /// Beyond this, the oldest command loses its cause.
@@ -233,7 +230,6 @@ impl Authority {
     pub fn announce(&self, ui: AttachmentId, cause: Cause, what: Subject, out: &mut Vec<Output>) {
         if let Some(connection) = self.connection_of(ui)
             && self.attachments.is_ui(ui)
-            && self.features(connection).has(Feature::Causes)
         {
             let message = Attribution(cause, what).to_message();
             out.push(Output::Send(connection, message));

@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 use crate::ids::{Seq, Shard};
 use crate::limits;
 use crate::log::Log;
-use crate::protocol::v2::{ServerMessage, Standing};
+use crate::protocol::{ServerMessage, Standing};
 use crate::sort::Gather;
 use crate::stored::Mark;
 

@@ -2,7 +2,7 @@
 
 use crate::ids::{AttachmentId, ExecId};
 use crate::model::entry::Origin;
-use crate::protocol::v2::extension::cause::Cause;
+use crate::protocol::cause::Cause;
 use crate::small_map::SmallMap;
 
 #[derive(Debug, Default)]

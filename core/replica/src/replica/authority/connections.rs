@@ -12,7 +12,7 @@ use crate::limits;
 use crate::model::entry::{AttachmentKind, MetaOp};
 use crate::model::records::RETURNED_AS;
 use crate::model::state::snapshot::Snapshot;
-use crate::protocol::v2::{
+use crate::protocol::{
     ErrorCode, ErrorMessage, Hello, Resume, Resumed, ServerMessage, Standing, Takeover, Welcome,
 };
 use crate::replica::departures;

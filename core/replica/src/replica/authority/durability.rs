@@ -19,7 +19,7 @@ use crate::journal::{Item, Marks};
 use crate::log::{Log, SharedRecord};
 use crate::model::buffer::private::ends_journaling;
 use crate::model::entry::Op;
-use crate::protocol::v2::{AckMark, ServerMessage};
+use crate::protocol::{AckMark, ServerMessage};
 use crate::small_map::SmallMap;
 
 #[derive(Debug)]

@@ -16,7 +16,7 @@ use crate::model::entry::MetaOp;
 use crate::model::proposal::{Atomicity, Change, Proposal};
 use crate::model::records::SHARING_UI;
 use crate::model::role;
-use crate::protocol::v2::ServerMessage;
+use crate::protocol::ServerMessage;
 use crate::replica::sharing::{self, Tie};
 use crate::replica::windows;
 use crate::sort::Gather;

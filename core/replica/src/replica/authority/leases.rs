@@ -21,7 +21,7 @@ use crate::limits;
 use crate::model::entry::{BufferKind, MetaOp};
 use crate::model::meta::Lease;
 use crate::model::state::State;
-use crate::protocol::v2::{ErrorCode, ErrorMessage};
+use crate::protocol::{ErrorCode, ErrorMessage};
 use crate::replica::departures;
 use crate::replica::node::Node;
 use crate::replica::sharing::{self, Tie};

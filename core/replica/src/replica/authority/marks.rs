@@ -10,7 +10,7 @@ use crate::bytes::Bytes;
 use crate::ids::{AttachmentId, ConnectionId, Millis, RequestId, Seq, Shard};
 use crate::limits;
 use crate::model::state::combine;
-use crate::protocol::v2::{Answer, ShardHash};
+use crate::protocol::{Answer, Hashes, ShardHash};
 use crate::replica::node::Node;
 use crate::replica::node::marks::{Divergence, Pace, hash_of};
 use crate::small_map::SmallMap;
@@ -145,5 +145,5 @@ pub(super) fn hashes_answer(of: AttachmentId, shards: Vec<ShardHash>) -> Answer 
         .map(|it| (it.shard, it.seq, it.state))
         .collect();
     let state = combine(&parts);
-    Answer::Hashes { of, state, shards }
+    Answer::Hashes(Hashes { of, state, shards })
 }

@@ -8,7 +8,7 @@ use crate::log::SharedRecord;
 use crate::model::proposal::Outcome;
 use crate::model::state::snapshot::Snapshot;
 use crate::protocol::request::{FileRequest, Save};
-use crate::protocol::v2::{ErrorMessage, ServerMessage, ShardHash, Welcome};
+use crate::protocol::{ErrorMessage, ServerMessage, ShardHash, Welcome};
 use crate::replica::judge::FollowUp;
 use crate::replica::node::Node;
 use crate::replica::node::marks::Divergence;
@@ -85,7 +85,9 @@ impl Output {
                 FileRequest::Save(Save::new(buffer, version, epoch, cause))
             }
             FollowUp::Get(buffer) => FileRequest::Reload(buffer),
-            FollowUp::Open { path, address } => FileRequest::Show(path, address),
+            FollowUp::Open { path, address } | FollowUp::OpenBeside { path, address } => {
+                FileRequest::Show(path, address)
+            }
             // Without a UI, there is nobody to show the result to.
             FollowUp::Look { .. } => return None,
         };

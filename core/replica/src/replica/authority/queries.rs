@@ -9,8 +9,9 @@ use crate::ids::{AttachmentId, BufferId, ConnectionId, RequestId, SERVER, Seq, S
 use crate::limits;
 use crate::model::buffer::Buffer;
 use crate::model::entry::BufferKind;
-use crate::protocol::v2::{
-    Answer, BufferInfo, ErrorCode, ErrorMessage, ServerMessage, SessionInfo,
+use crate::protocol::{
+    Answer, BufferInfo, Entries, ErrorCode, ErrorMessage, ServerMessage, SessionInfo,
+    SessionSummary,
 };
 use crate::replica::client::hashes_of;
 
@@ -43,10 +44,10 @@ impl Authority {
             is_modified: buffer.is_unsaved(),
             leader: self.holder(Shard::Buffer(id)),
         };
-        Answer::Session {
+        Answer::Session(SessionSummary {
             info: self.info(),
             buffers: self.node.state().texts().map(describe).collect(),
-        }
+        })
     }
 
     /// Finds a buffer by its name, its id, or the last components of its path if they are unique.
@@ -90,11 +91,11 @@ impl Authority {
             len += record.bytes.len() + 8;
             is_first || len <= limits::APPEND_LEN_MAX
         });
-        Ok(Answer::Entries {
+        Ok(Answer::Entries(Entries {
             entries: frame.map(|record| record.bytes.clone()).collect(),
             floor,
             head: mark.seq,
-        })
+        }))
     }
 
     /// Replies with an attachment's state hashes, once it has computed them.

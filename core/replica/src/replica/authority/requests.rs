@@ -12,14 +12,11 @@ use crate::model::entry::{Exec, MetaOp};
 use crate::model::meta::Meta;
 use crate::model::plumb;
 use crate::model::records::{CONSOLE_CLOSED, CONSOLE_DELIVERED, FROM_FILE, RETURNED_AS, WIN_INPUT};
-use crate::protocol::features::Feature;
-use crate::protocol::request::{
-    CommandRequest, FileRequest, ProcessRequest, Request, TerminalRequest,
+use crate::protocol::request::{FileRequest, ProcessRequest, Request};
+use crate::protocol::sender::Sender;
+use crate::protocol::{
+    Answer, ClientMessage, ErrorCode, ErrorMessage, NO_REPLY, Pipe, ServerMessage,
 };
-use crate::protocol::v2::adapter::NO_REPLY;
-use crate::protocol::v2::extension::timeline::TimelineRequest;
-use crate::protocol::v2::extension::versions::VersionRequest;
-use crate::protocol::v2::{Answer, ClientMessage, ErrorCode, ErrorMessage, Pipe, ServerMessage};
 use crate::replica::node::Node;
 
 impl Authority {
@@ -29,47 +26,23 @@ impl Authority {
     /// It is a save under a lease that has ended, a pipe of text that the daemon does not have, or
     /// it comes from a UI that only watches.
     pub fn check_request(&self, from: AttachmentId, request: &Request) -> Result<(), ErrorMessage> {
-        let action = match request {
+        match request {
             Request::File(FileRequest::Save(save)) => {
                 if save.sudo.is_some() && (from == SERVER || self.is_tool(from)) {
                     return deny("only a person at a UI can save through sudo");
                 }
                 self.may_put(from, save.buffer, save.epoch)?;
-                "make changes"
             }
             Request::Process(ProcessRequest::Pipe(Pipe {
                 input: Some(input), ..
-            })) if self.mirrors.has_forked_in(from, input.buffer) => {
-                return Err(forked());
-            }
-            Request::Process(
-                ProcessRequest::Build(_)
-                | ProcessRequest::SetVariables(..)
-                | ProcessRequest::ResetVariables,
-            ) => "run commands",
-            Request::File(
-                FileRequest::Open { .. }
-                | FileRequest::Read { .. }
-                | FileRequest::Reload(_)
-                | FileRequest::Timeline(
-                    _,
-                    TimelineRequest::TakeBack(_)
-                    | TimelineRequest::Recreate(..)
-                    | TimelineRequest::Mark(_),
-                ),
-            )
-            | Request::Versions(VersionRequest::Forget { .. } | VersionRequest::Mark { .. })
-            | Request::Process(_)
-            | Request::Terminal(TerminalRequest::Open(..) | TerminalRequest::RestartShell(_))
-            | Request::Command(CommandRequest::Run(_)) => "make changes",
-            _ => return Ok(()),
-        };
-        if !self.is_watcher(from) {
-            return Ok(());
+            })) if self.mirrors.has_forked_in(from, input.buffer) => return Err(forked()),
+            _ => {}
         }
-        deny(&alloc::format!(
-            "a watching UI cannot {action}; take over first"
-        ))
+
+        if self.is_watcher(from) && request.sender() > Sender::Watcher {
+            return deny("a watching UI cannot make changes or run commands; take over first");
+        }
+        Ok(())
     }
 
     /// Checks that an attachment may write a buffer's file: it holds the lease, in this epoch.
@@ -195,9 +168,6 @@ impl Authority {
         if let MetaOp::Exec(exec) = &op
             && !exec.is_look
             && self.mirrors.has_forked_in(from, exec.buffer)
-            && self
-                .connection_of(from)
-                .is_some_and(|it| self.features(it).has(Feature::Causes))
         {
             return Err(forked());
         }

@@ -7,7 +7,7 @@ use super::{Authority, Output};
 use crate::ids::{AttachmentId, BufferId, ConnectionId, Millis, Seq, Shard};
 use crate::limits;
 use crate::model::proposal::{Change, Outcome, Proposal, Refusal};
-use crate::protocol::v2::ErrorMessage;
+use crate::protocol::ErrorMessage;
 use crate::replica::judge;
 use crate::replica::node::Node;
 
@@ -69,7 +69,12 @@ impl Authority {
         let is_edit = |change: &Change| {
             matches!(
                 change,
-                Change::Edit { .. } | Change::Annotate { .. } | Change::Select { .. }
+                Change::Edit { .. }
+                    | Change::JoinGroup(..)
+                    | Change::Annotate { .. }
+                    | Change::Select { .. }
+                    | Change::Dock(..)
+                    | Change::OpenConsole(..)
             )
         };
         let outcome = if proposal.author == tool && proposal.changes.iter().all(is_edit) {

@@ -12,7 +12,7 @@ use crate::ids::{Seq, Shard};
 use crate::model::entry::ChainHash;
 use crate::model::state::snapshot::SnapshotReader;
 use crate::model::state::{SnapshotError, State};
-use crate::protocol::v2::extension::feed::{Delivery, Inventory, Omitted};
+use crate::protocol::feed::{Delivery, Inventory, Omitted};
 use crate::replica::feed::{SMALL_LEN, len_of};
 use crate::replica::node::Node;
 use crate::stored::Mark;

@@ -15,7 +15,7 @@ use crate::ids::Shard;
 use crate::model::entry::AttachmentKind;
 use crate::model::state::State;
 use crate::model::state::snapshot::SnapshotReader;
-use crate::protocol::v2::{
+use crate::protocol::{
     ClientMessage, ErrorCode, ErrorMessage, Hello, Resume, SessionName, Standing, Takeover, Welcome,
 };
 use crate::replica::node::Node;

@@ -4,7 +4,7 @@ use alloc::collections::{BTreeMap, BTreeSet};
 
 use super::outbox::previous;
 use crate::ids::{BufferId, Seq, Shard};
-use crate::protocol::v2::{Standing, Welcome};
+use crate::protocol::{Standing, Welcome};
 use crate::replica::node::Node;
 use crate::sort::Gather;
 

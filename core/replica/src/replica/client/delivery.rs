@@ -24,7 +24,7 @@ use super::renames::Renames;
 use super::unrecorded::Unrecorded;
 use crate::ids::{BufferId, GroupId, ProposalId, Seq, Shard};
 use crate::model::proposal::{Atomicity, Outcome};
-use crate::protocol::v2::ClientMessage;
+use crate::protocol::ClientMessage;
 use crate::replica::draft::history::{Stage, Target};
 use crate::replica::draft::merge::{Timing, merge};
 use crate::replica::draft::patch::Patch;

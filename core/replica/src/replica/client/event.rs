@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 use crate::ids::{BufferId, ProposalId, RequestId};
 use crate::log::SharedRecord;
 use crate::model::proposal::Outcome;
-use crate::protocol::v2::{Answer, ErrorMessage};
+use crate::protocol::{Answer, ErrorMessage};
 use crate::replica::judge::FollowUp;
 use crate::replica::node::marks::Divergence;
 use crate::text::edit::Splice;

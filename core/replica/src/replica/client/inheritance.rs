@@ -10,7 +10,7 @@ use super::delivery::Delivery;
 use super::outbox::{Outbox, own_after};
 use crate::ids::{AttachmentId, RequestId, SERVER, Shard};
 use crate::model::records::RETURNED_AS;
-use crate::protocol::v2::ClientMessage;
+use crate::protocol::ClientMessage;
 use crate::replica::draft::stored::Stored;
 use crate::replica::node::Node;
 

@@ -14,7 +14,7 @@ use crate::log::SharedRecord;
 use crate::model::buffer::private::is_marker;
 use crate::model::entry::{BufferOp, Op, Origin};
 use crate::model::mru::MruMap;
-use crate::protocol::v2::{AckMark, ClientMessage};
+use crate::protocol::{AckMark, ClientMessage};
 use crate::replica::node::Node;
 use crate::replica::node::marks::{Checker, Pace};
 use crate::stored::{self, Mark};

@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 
 use crate::ids::{BufferId, ProposalId, Version};
 use crate::model::proposal::{Atomicity, Change, NO_VERSION, Outcome, Proposal, Refusal};
-use crate::protocol::v2::ClientMessage;
+use crate::protocol::ClientMessage;
 use crate::replica::node::Node;
 use crate::sort::Gather;
 

@@ -14,7 +14,7 @@ use crate::model::buffer::is_errors_name;
 use crate::model::entry::BufferKind;
 use crate::model::proposal::{Atomicity, Change, Outcome, Refusal};
 use crate::model::state::State;
-use crate::protocol::v2::ClientMessage;
+use crate::protocol::ClientMessage;
 use crate::replica::draft::history::Target;
 use crate::replica::draft::merge;
 use crate::replica::draft::patch::Patch;

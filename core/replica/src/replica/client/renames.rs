@@ -9,7 +9,7 @@ use super::recoveries::Recoveries;
 use crate::ids::{BufferId, ProposalId};
 use crate::model::proposal::{Atomicity, Change, Outcome, Refusal};
 use crate::model::state::State;
-use crate::protocol::v2::ClientMessage;
+use crate::protocol::ClientMessage;
 use crate::replica::draft::history::Target;
 use crate::replica::node::Node;
 

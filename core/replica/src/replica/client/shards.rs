@@ -9,7 +9,7 @@ use crate::ids::{Seq, Shard, ViewId};
 use crate::limits;
 use crate::log::MirrorNotice::{self, Created, Deleted};
 use crate::model::entry::MetaOp;
-use crate::protocol::v2::ErrorCode;
+use crate::protocol::ErrorCode;
 use crate::replica::node::Node;
 use crate::stored::Mark;
 

@@ -6,16 +6,14 @@ use alloc::vec::Vec;
 use crate::ids::{AttachmentId, Shard};
 use crate::model::entry::AttachmentKind;
 use crate::model::meta::Lease;
-use crate::protocol::features::Feature;
-use crate::protocol::v2::ClientMessage;
+use crate::protocol::ClientMessage;
 use crate::replica::node::Node;
 use crate::replica::sharing::{self, Tie};
 
 /// Returns whether a node is a sharing UI's, and no exclusive UI leads or is taking over.
 pub(super) fn is_sharing(node: &Node) -> bool {
     let lease = node.log.lease(Shard::Layout).unwrap_or_default();
-    node.daemon_features.has(Feature::Sharing)
-        && sharing::shares(&node.state, node.attachment)
+    sharing::shares(&node.state, node.attachment)
         && sharing::yields_lead(&node.state, lease.pending.unwrap_or(lease.holder))
 }
 

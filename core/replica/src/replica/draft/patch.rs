@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 use ecow::EcoString;
 
 use super::stroke::{self, Stroke};
-use crate::protocol::v2::change::Joining;
+use crate::model::proposal::Joining;
 use crate::text::Text;
 use crate::text::edit::{self, Splice};
 

@@ -17,7 +17,7 @@ use super::patch::Patch;
 use super::{retrace, stroke};
 use crate::ids::{AttachmentId, BufferId, GroupId};
 use crate::model::buffer::Buffer;
-use crate::protocol::v2::change::Joining;
+use crate::model::proposal::Joining;
 use crate::sort::Sort;
 use crate::text::edit::hunks::Hunks;
 use crate::text::edit::{self, Bias, Mapping, Splice, Splices};

@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 use crate::ids::{BufferId, GroupId, Version};
 use crate::limits;
 use crate::model::proposal::Change;
-use crate::protocol::v2::change::Joining;
+use crate::model::proposal::Joining;
 use crate::text::edit::hunks::{Hunks, index_before};
 use crate::text::edit::{self, Composition, Splice};
 
@@ -61,7 +61,7 @@ impl Stroke {
             base,
             splices: self.splices.clone(),
         };
-        [edit, Change::join_group(buffer, base, self.joining)]
+        [edit, Change::JoinGroup(buffer, self.joining)]
     }
 }
 

@@ -8,8 +8,8 @@ use crate::bytes::Bytes;
 use crate::ids::{Millis, Shard};
 use crate::model::state::State;
 use crate::model::state::snapshot::Snapshot;
-use crate::protocol::v2::ServerMessage;
-use crate::protocol::v2::extension::feed::Delivery;
+use crate::protocol::ServerMessage;
+use crate::protocol::feed::Delivery;
 use crate::replica::node::Node;
 
 #[derive(Debug)]

@@ -10,7 +10,6 @@ use crate::model::proposal::Refusal;
 use crate::model::records::CONSOLE_FIELD;
 use crate::model::role::Role;
 use crate::model::state::State;
-use crate::replica::private;
 
 /// The reason why a write is not allowed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -21,8 +20,6 @@ pub enum Denial {
     Panel,
     /// It is a part of another tool's console.
     Console,
-    /// The daemon would journal private text.
-    Private,
 }
 
 impl fmt::Display for Denial {
@@ -33,7 +30,6 @@ impl fmt::Display for Denial {
             Self::Console => {
                 f.write_str("only its tool can change a transcript, and no other tool its field")
             }
-            Self::Private => f.write_str(&private::unsupported().message),
         }
     }
 }

@@ -19,7 +19,7 @@ use crate::ids::{AttachmentId, Shard};
 use crate::limits;
 use crate::log::Record;
 use crate::model::state::State;
-use crate::protocol::v2::ShardHash;
+use crate::protocol::ShardHash;
 
 /// The minimum cost of a mark, in bytes.
 const MARK_LEN_MIN: u64 = 64;

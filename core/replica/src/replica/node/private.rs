@@ -2,12 +2,10 @@
 
 use alloc::vec::Vec;
 
-use super::access::Denial;
 use super::{Node, NodeError};
 use crate::ids::{BufferId, Secret, Shard, ViewId};
 use crate::model::buffer::private::marker;
 use crate::model::records;
-use crate::protocol::features::Feature;
 use crate::replica::private::is_private_name;
 
 /// A random value that exists only in memory.
@@ -22,14 +20,6 @@ impl Salt {
 }
 
 impl Node {
-    /// Fails if the daemon would journal a private buffer like any other.
-    pub const fn require_private_support(&self) -> Result<(), Denial> {
-        if !self.daemon_features.has(Feature::PrivateBuffers) {
-            return Err(Denial::Private);
-        }
-        Ok(())
-    }
-
     /// Makes a buffer and the tags of its windows private. The daemon erases earlier entries.
     ///
     /// # Errors
@@ -56,7 +46,6 @@ impl Node {
         if is_private_name(&self.state, name) {
             // After a refusal, the tag must show the old name again.
             self.trackers.stale_tags.mark(id);
-            self.require_private_support()?;
             self.make_private(id)?;
         }
         Ok(())

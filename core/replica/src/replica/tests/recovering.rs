@@ -4,7 +4,7 @@ use super::*;
 use crate::ids::Place;
 use crate::journal::{Item, Kept};
 use crate::limits::{RESERVED_ATTACHMENT_COUNT, RESERVED_EPOCH_COUNT};
-use crate::protocol::v2::AckMark;
+use crate::protocol::AckMark;
 use crate::replica::authority::RecoverError;
 
 pub(super) const UI: usize = 1;

@@ -1,5 +1,4 @@
-//! The few things that a viewer may ask for. No match here has a wildcard, so a new kind of message
-//! does not compile until it is listed.
+//! The few things that a viewer may ask for. Whatever is not listed here is refused.
 
 use alloc::boxed::Box;
 use alloc::string::String;
@@ -7,11 +6,12 @@ use alloc::vec::Vec;
 
 use crate::ids::RequestId;
 use crate::model::decoration::Viewport;
-use crate::protocol::v2::adapter::{self, NO_REPLY};
-use crate::protocol::v2::extension::channel::ToTool;
-use crate::protocol::v2::extension::presence::PresenceRequest;
-use crate::protocol::v2::extension::{ClientFrame, Request};
-use crate::protocol::v2::{ClientMessage, ErrorCode, ErrorMessage, ServerMessage};
+use crate::protocol::channel::ToTool;
+use crate::protocol::event::Topic;
+use crate::protocol::presence::PresenceRequest;
+use crate::protocol::request::{Request, ToolRequest};
+use crate::protocol::sender::Sender;
+use crate::protocol::{ClientMessage, ErrorCode, ErrorMessage, NO_REPLY, ServerMessage};
 use crate::text::Span;
 
 /// The reason that a viewer is given for a refusal.
@@ -40,38 +40,29 @@ pub enum ViewerRequest {
     Presence(PresenceRequest),
 }
 
-/// Returns the request in a viewer's frame, and the id for its replies.
+/// Returns the request in a viewer's message, and the id for its replies.
 ///
 /// # Errors
-/// The frame must have no effect. The error is the refusal to send, if an answer is expected.
-pub fn admit(frame: ClientFrame) -> Result<(RequestId, ViewerRequest), Option<Box<ServerMessage>>> {
-    let allowed = match &frame {
-        ClientFrame::Message(message) => from_message(message).map(|it| (NO_REPLY, it)),
-        ClientFrame::Extension(id, request) => from_extension(request).map(|it| (*id, it)),
-    };
-    allowed.ok_or_else(|| refusal(frame).map(Box::new))
-}
-
-fn refusal(frame: ClientFrame) -> Option<ServerMessage> {
-    let (error, shards) = (ErrorMessage::new(ErrorCode::Denied, READ_ONLY), Vec::new());
-    match adapter::decode(frame) {
-        Ok((request, _)) | Err(ClientMessage::MetaRequest { request, .. }) => {
-            let answer = Err(error);
-            (request != NO_REPLY).then_some(ServerMessage::Reply { request, answer })
-        }
-        // Every client sends this after a snapshot.
-        Err(ClientMessage::Ack(_)) => None,
-        Err(_) => Some(ServerMessage::Error { error, shards }),
-    }
-}
-
-fn from_message(message: &ClientMessage) -> Option<ViewerRequest> {
+/// The message must have no effect. The error is the refusal to send, if an answer is expected.
+pub fn admit(
+    message: ClientMessage,
+) -> Result<(RequestId, ViewerRequest), Option<Box<ServerMessage>>> {
     use ClientMessage as M;
+    let error = || ErrorMessage::new(ErrorCode::Denied, READ_ONLY);
+    let refusal = |request| {
+        let answer = Err(error());
+        (request != NO_REPLY).then(|| Box::new(ServerMessage::Reply { request, answer }))
+    };
+
     match message {
-        M::Hello(hello) => Some(ViewerRequest::Hello(hello.name.clone())),
-        M::Resync => Some(ViewerRequest::Resync),
-        M::Ping(number) => Some(ViewerRequest::Ping(*number)),
-        M::Detach => Some(ViewerRequest::Detach),
+        M::Hello(hello) => Ok((NO_REPLY, ViewerRequest::Hello(hello.name))),
+        M::Resync => Ok((NO_REPLY, ViewerRequest::Resync)),
+        M::Ping(number) => Ok((NO_REPLY, ViewerRequest::Ping(number))),
+        M::Detach => Ok((NO_REPLY, ViewerRequest::Detach)),
+        M::Request(id, request) => Ok((id, narrowed(request).ok_or_else(|| refusal(id))?)),
+        M::MetaRequest { request, .. } => Err(refusal(request)),
+        // Every client sends this after a snapshot.
+        M::Ack(_) => Err(None),
         M::Append(_)
         | M::Propose(_)
         | M::Decided { .. }
@@ -79,86 +70,26 @@ fn from_message(message: &ClientMessage) -> Option<ViewerRequest> {
         | M::DeleteShard(_)
         | M::LeaseRequest { .. }
         | M::LeaseRelease { .. }
-        | M::FilePut { .. }
-        | M::FileGet { .. }
-        | M::FileOpen { .. }
-        | M::Run { .. }
-        | M::Kill { .. }
-        | M::SessionNew { .. }
-        | M::SessionRename { .. }
-        | M::SessionDelete { .. }
-        | M::MetaRequest { .. }
-        | M::Query { .. }
-        | M::Tool { .. }
         | M::HashMark { .. }
-        | M::Ack(_)
-        | M::HashMarks(_)
-        | M::Pipe { .. }
-        | M::FileRead { .. }
-        | M::FileWrite { .. }
-        | M::SessionImport { .. }
-        | M::TermNew { .. }
-        | M::TermInput { .. }
-        | M::TermResize { .. } => None,
+        | M::HashMarks(_) => {
+            let (error, shards) = (error(), Vec::new());
+            Err(Some(Box::new(ServerMessage::Error { error, shards })))
+        }
     }
 }
 
-fn from_extension(request: &Request) -> Option<ViewerRequest> {
-    use Request as R;
+/// Returns the part of a request that a viewer gets, if [`Request::sender`] allows it at all.
+fn narrowed(request: Request) -> Option<ViewerRequest> {
+    if request.sender() > Sender::Viewer {
+        return None;
+    }
     match request {
-        R::OpenChannel => Some(ViewerRequest::Decorations),
-        R::ToTool(ToTool::Viewports(all)) => Some(ViewerRequest::Viewports(bounded(all))),
-        R::Presence(request @ (PresenceRequest::Join(_) | PresenceRequest::Move(_))) => {
-            Some(ViewerRequest::Presence(request.clone()))
+        Request::Subscribe(Topic::ToolChannel) => Some(ViewerRequest::Decorations),
+        Request::Tool(ToolRequest::Message(ToTool::Viewports(all))) => {
+            Some(ViewerRequest::Viewports(bounded(&all)))
         }
-        R::ToTool(
-            ToTool::Disconnected
-            | ToTool::Overlay(..)
-            | ToTool::Origin(..)
-            | ToTool::Secret(..)
-            | ToTool::Choice(..)
-            | ToTool::Key(..)
-            | ToTool::Mode(..),
-        )
-        | R::Unknown
-        | R::ListTrust
-        | R::RequireTrust(_)
-        | R::Comparison(_)
-        | R::SudoSave(..)
-        | R::Versions(_)
-        | R::Timeline(..)
-        | R::Feed(_)
-        | R::SetTrust { .. }
-        | R::ResolvePaths(_)
-        | R::NextFileError(_)
-        | R::LoadError(_)
-        | R::OpenPrivate(_)
-        | R::UnsavedPrivate(_)
-        | R::ListenToWindow(_)
-        | R::WindowInput { .. }
-        | R::RunCommand(_)
-        | R::ServeCommands
-        | R::CommandFinished(..)
-        | R::Preview { .. }
-        | R::History(_)
-        | R::Agent(..)
-        | R::Shell(_)
-        | R::LoadFile(_)
-        | R::TerminalInput(_)
-        | R::Excerpt { .. }
-        | R::Diagnostics
-        | R::SettingsFile
-        | R::KeepTheme(_)
-        | R::KeepSetting { .. }
-        | R::AwaitTool(_)
-        | R::Catalogue(_)
-        | R::WatchTerminals
-        | R::RestartShell(_)
-        | R::SetAccess(..)
-        | R::SetFileAccess { .. }
-        | R::Share
-        | R::Active(_)
-        | R::Restrict(_) => None,
+        Request::Presence(request) => Some(ViewerRequest::Presence(request)),
+        _ => None,
     }
 }
 

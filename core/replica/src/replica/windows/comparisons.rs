@@ -12,7 +12,7 @@ use crate::model::entry::{BufferOp, LayoutOp, Op};
 use crate::model::format::{Eol, EolCounts};
 use crate::model::records::{self, Setting, Store as _};
 use crate::model::state::State;
-use crate::protocol::v2::extension::comparison::{Content, Show};
+use crate::protocol::comparison::{Content, Show};
 use crate::replica::buffers;
 use crate::replica::node::{Node, NodeError};
 use crate::replica::private::{RECOVERED, is_private_name};

@@ -1,55 +1,38 @@
 //! Stops the daemon that is being replaced, without ending its terminals if possible, and never
 //! unasked if it has the only copy of some private text.
 
-use std::io::{self, IsTerminal as _, Write as _};
+use std::io::{self, IsTerminal as _, Read as _, Write as _};
+use std::os::unix::net::UnixStream;
 use std::path::Path;
 use std::time::Duration;
 
-use apex_replica::ids::RequestId;
-use apex_replica::protocol::features::{Feature, Features};
-use apex_replica::protocol::v2::extension::typed::{Lines, Typed};
-use apex_replica::protocol::v2::extension::{ClientFrame, Request};
-use apex_replica::protocol::v2::{Answer, ClientMessage, Query, ServerMessage};
-use apex_replica::protocol::wire::{self, Frames, Preamble, PreambleReader, WireError};
+use apex_replica::protocol::succession::{self, Line, Testament};
+use apex_replica::protocol::wire::Preamble;
 use apex_replica::timeouts::Deadline;
 use apex_sys::process::Process;
 use rustix::process::{Pid, Signal, kill_process};
-use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _, BufReader};
-use tokio::net::UnixStream;
-use tokio::time::timeout;
 
-/// How long to wait for the features of a daemon, which may be hung.
+use crate::tasks;
+
+/// How long to wait for the first words of a daemon, which may be hung.
 const GREETING_TIMEOUT: Duration = Duration::from_secs(1);
-/// How long to wait for the private buffers of one that has greeted.
+/// How long to wait for each answer of one that has greeted.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(10);
-/// The id of every request, since each is answered before the next.
-const REQUEST: RequestId = RequestId::new(1);
 
 /// Asks a daemon to exit, unless the user is against what that would lose. Returns whether it has.
 pub(super) async fn stop(daemon: Pid, socket: &Path, is_forced: bool) -> io::Result<bool> {
     let process = Process::from(daemon);
-    let limit = Deadline::Handshake.scale_duration(GREETING_TIMEOUT);
-    let predecessor = timeout(limit, Predecessor::greet(socket))
-        .await
-        .ok()
-        .flatten();
-    let can_hand_over = match &predecessor {
-        Some(predecessor) => predecessor.features.has(Feature::Handover),
+    // A daemon that cannot answer must still be replaceable.
+    let testament = inquire(socket).await;
+    let can_hand_over = match &testament {
+        Some(testament) => testament.incumbent.hands_over,
         // SIGUSR1 would kill a daemon of the first release.
         None => process.handles(Signal::USR1),
     };
 
-    if !is_forced {
-        // A daemon that cannot answer must still be replaceable.
-        let mut private = Vec::new();
-        if let Some(predecessor) = predecessor {
-            let limit = Deadline::Answer.scale_duration(ANSWER_TIMEOUT);
-            let found = timeout(limit, predecessor.sole_copies()).await;
-            private = found.ok().flatten().unwrap_or_default();
-        }
-        if !confirm(&private, !can_hand_over && process.has_pty())? {
-            return Ok(false);
-        }
+    let private = testament.map(sole_copies).unwrap_or_default();
+    if !is_forced && !confirm(&private, !can_hand_over && process.has_pty())? {
+        return Ok(false);
     }
 
     let signal = if can_hand_over {
@@ -93,82 +76,38 @@ fn confirm(private: &[String], ends_terminals: bool) -> io::Result<bool> {
     Ok(matches!(reply.trim(), "y" | "Y" | "yes"))
 }
 
-/// A connection to the daemon that is being replaced. Its functions return `None` on any failure.
-struct Predecessor {
-    stream: BufReader<UnixStream>,
-    frames: Frames,
-    features: Features,
+/// Returns the names of the unsaved private buffers that no UI would restore.
+fn sole_copies(testament: Testament) -> Vec<String> {
+    let can_uis_return = Preamble::new("").check(&testament.preamble).is_ok();
+    let sessions = testament.stakes.into_iter().flatten();
+    let at_risk = sessions.filter(|session| !(session.has_ui && can_uis_return));
+    at_risk.flat_map(|it| it.unsaved_private).collect()
 }
 
-impl Predecessor {
-    /// Fails too if the daemon is too old to announce features.
-    async fn greet(socket: &Path) -> Option<Self> {
-        let mut stream = BufReader::new(UnixStream::connect(socket).await.ok()?);
-        let mut reader = PreambleReader::default();
-        let preamble = loop {
-            if let Some((preamble, ..)) = reader.push(&[stream.read_u8().await.ok()?]).ok()? {
-                break preamble;
-            }
-        };
-        if Features::of_daemon(&preamble.build).is_some() {
-            return None;
-        }
+async fn inquire(socket: &Path) -> Option<Testament> {
+    let stream = tokio::net::UnixStream::connect(socket).await.ok()?;
+    let limit = Deadline::Handshake.scale_duration(GREETING_TIMEOUT);
+    tokio::time::timeout(limit, stream.readable())
+        .await
+        .ok()?
+        .ok()?;
 
-        let mut predecessor = Self {
-            stream,
-            frames: Frames::default(),
-            features: Features::NONE,
-        };
-        predecessor.features = predecessor.receive(Frames::next_features).await?;
-        Some(predecessor)
+    let stream = stream.into_std().ok()?;
+    stream.set_nonblocking(false).ok()?;
+    let limit = Deadline::Answer.scale_duration(ANSWER_TIMEOUT);
+    stream.set_read_timeout(Some(limit)).ok()?;
+    let asking = tasks::run_blocking(|| succession::inquire(&mut Connection(stream)));
+    asking.await.ok()?
+}
+
+struct Connection(UnixStream);
+
+impl Line for Connection {
+    fn send(&mut self, bytes: &[u8]) -> Option<()> {
+        self.0.write_all(bytes).ok()
     }
 
-    /// Returns the names of the unsaved private buffers that no UI would restore.
-    async fn sole_copies(mut self) -> Option<Vec<String>> {
-        let preamble = Preamble::new(concat!("apexd ", env!("CARGO_PKG_VERSION")));
-        let greeting = [preamble.encode(), wire::encode_features(Features::ALL)].concat();
-        self.stream.write_all(&greeting).await.ok()?;
-
-        let query = ClientMessage::Query {
-            request: REQUEST,
-            session: None,
-            query: Query::Figures,
-        };
-        let Answer::Figures(daemon) = self.ask(&ClientFrame::Message(query)).await? else {
-            return None;
-        };
-
-        let mut all = Vec::new();
-        for session in &daemon.sessions {
-            let Typed { request, codec } = Request::unsaved_private(session.id);
-            if !session.has_connected_ui()
-                && let Some(answer) = self.ask(&ClientFrame::Extension(REQUEST, request)).await
-                && let Ok(Lines(names)) = codec.decode(&answer)
-            {
-                all.extend(names);
-            }
-        }
-        Some(all)
-    }
-
-    async fn ask(&mut self, request: &ClientFrame) -> Option<Answer> {
-        let frame = wire::encode_client_frame(request);
-        self.stream.write_all(&frame).await.ok()?;
-        match self.receive(Frames::next_server).await? {
-            ServerMessage::Reply { answer, .. } => answer.ok(),
-            _ => None,
-        }
-    }
-
-    async fn receive<T>(
-        &mut self,
-        next: fn(&mut Frames) -> Result<Option<T>, WireError>,
-    ) -> Option<T> {
-        loop {
-            self.frames.push(&[self.stream.read_u8().await.ok()?]);
-            if let Some(found) = next(&mut self.frames).ok()? {
-                return Some(found);
-            }
-        }
+    fn receive(&mut self, buffer: &mut [u8]) -> Option<()> {
+        self.0.read_exact(buffer).ok()
     }
 }

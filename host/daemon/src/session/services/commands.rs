@@ -11,13 +11,9 @@ use std::collections::BTreeMap;
 use apex_commands::exec::{Effect, Engine, Env};
 use apex_replica::ids::{ConnectionId, Millis, ProposalId, SERVER, ViewId};
 use apex_replica::model::buffer::View;
-use apex_replica::model::entry::MetaOp;
-use apex_replica::model::proposal::{Change, Outcome};
-use apex_replica::protocol::request::{CommandRequest, Request};
-use apex_replica::protocol::v2::adapter::{self, NO_REPLY};
-use apex_replica::protocol::v2::extension::ClientFrame;
-use apex_replica::protocol::v2::extension::exec::{Mode, Submission};
-use apex_replica::protocol::v2::{ClientMessage, ErrorMessage, ServerMessage};
+use apex_replica::model::proposal::Outcome;
+use apex_replica::protocol::request::{CommandRequest, Request, TerminalRequest};
+use apex_replica::protocol::{ClientMessage, ErrorMessage, ServerMessage};
 use apex_replica::replica::buffers;
 use apex_replica::replica::client::ClientEvent;
 
@@ -102,51 +98,11 @@ impl Commands {
     ) {
         let (from, router) = (reply.attachment, &mut self.router);
         match request {
-            CommandRequest::Run(submission) => router.enqueue(ctx, reply, submission, true),
+            CommandRequest::Run(submission) => router.enqueue(ctx, reply, submission),
             CommandRequest::Finished(id, report) => router.finish(ctx, from, id, report),
             CommandRequest::ToolServes(command) => ctx.authority.serve(from, command),
             report => router.on_tool_report(ctx, &reply, report),
         }
-    }
-
-    /// Routes the `window exec` or `window look` of the first release's CLI, which were replication
-    /// messages. Returns whether that consumed the message.
-    pub(in crate::session) fn intercept(
-        &mut self,
-        ctx: &mut Context,
-        connection: ConnectionId,
-        message: &ClientMessage,
-    ) -> bool {
-        let authority = &ctx.authority;
-        let (id, window, text, mode) = match message {
-            ClientMessage::MetaRequest {
-                request,
-                op: MetaOp::Exec(exec),
-            } if !exec.is_look && exec.argument.is_empty() => match exec.view {
-                ViewId::Body(window) => (*request, window, &exec.text, Mode::Execute),
-                _ => return false,
-            },
-            // The authority accepts this proposal, but acts on it only through a UI.
-            ClientMessage::Propose(proposal) => match &proposal.changes[..] {
-                [Change::Look { window, text }] if authority.layout_leader() == Some(SERVER) => {
-                    (NO_REPLY, *window, text, Mode::Look)
-                }
-                _ => return false,
-            },
-            _ => return false,
-        };
-        let sender = authority.attachment_of(connection);
-        let sender =
-            sender.filter(|id| authority.node().is_command(*id) && !authority.is_watcher(*id));
-        let (Some(attachment), Some(peer)) = (sender, ctx.clients.peer(connection)) else {
-            return false;
-        };
-        let mut script = Reply::new(connection, peer.clone(), id);
-        script.attachment = attachment;
-        let text = text.clone();
-        let submission = Submission { window, text, mode };
-        self.router.enqueue(ctx, script, submission, false);
-        mode == Mode::Execute
     }
 
     /// Starts and resumes the commands that the latest changes to the session allow.
@@ -194,12 +150,11 @@ impl Commands {
 
     fn apply(&mut self, ctx: &mut Context, effect: Effect) {
         match effect {
-            Effect::Send(message) => self.send(ctx, ClientFrame::Message(message)),
-            Effect::Extension(id, request) => self.send(ctx, ClientFrame::Extension(id, request)),
+            Effect::Send(message) => self.send(ctx, message),
             Effect::Type { term, bytes, .. } => {
                 let bytes = bytes.into();
-                let input = ClientMessage::TermInput { term, bytes };
-                self.send(ctx, ClientFrame::Message(input));
+                let input = ClientMessage::tell(TerminalRequest::Type(term, bytes));
+                self.send(ctx, input);
             }
             Effect::Probe { probe, paths } => self.mailbox.post_result(move || {
                 let found = files::existing(paths);
@@ -217,13 +172,13 @@ impl Commands {
         }
     }
 
-    fn send(&mut self, ctx: &mut Context, frame: ClientFrame) {
+    fn send(&mut self, ctx: &mut Context, message: ClientMessage) {
         let (connection, peer) = (self.connection, self.peer());
-        match adapter::decode(frame) {
-            Ok((id, request)) => self
+        match message {
+            ClientMessage::Request(id, request) => self
                 .requests
                 .push((Reply::new(connection, peer, id), request)),
-            Err(message) => ctx
+            message => ctx
                 .authority
                 .replicate_as_server(connection, message, &mut ctx.out),
         }
@@ -249,9 +204,9 @@ mod tests {
     use apex_replica::model::entry::AttachmentKind;
     use apex_replica::model::records::{TOOL_STANDING, TOOL_WORDS};
     use apex_replica::model::tool::{Launch, Standing};
+    use apex_replica::protocol::ErrorCode;
     use apex_replica::protocol::event::Topic;
-    use apex_replica::protocol::v2::ErrorCode;
-    use apex_replica::protocol::v2::extension::exec::Packet;
+    use apex_replica::protocol::exec::{Mode, Packet, Submission};
 
     use super::*;
 

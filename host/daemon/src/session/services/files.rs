@@ -40,17 +40,16 @@ use apex_replica::log::SharedRecord;
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::proposal::Outcome;
 use apex_replica::model::state::State;
-use apex_replica::protocol::event::Topic;
-use apex_replica::protocol::request::FileRequest;
-use apex_replica::protocol::v2::extension::agent::AgentRequest;
-use apex_replica::protocol::v2::extension::comparison::{
+use apex_replica::protocol::agent::AgentRequest;
+use apex_replica::protocol::comparison::{
     ComparisonRequest, Content, Show, TypedComparisonRequest,
 };
-use apex_replica::protocol::v2::extension::history::{HistoryRequest, TypedHistoryRequest};
-use apex_replica::protocol::v2::extension::shell::TypedShellRequest;
-use apex_replica::protocol::v2::extension::timeline::TimelineRequest;
-use apex_replica::protocol::v2::extension::typed::Lines;
-use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage, extension};
+use apex_replica::protocol::event::Topic;
+use apex_replica::protocol::history::{HistoryRequest, TypedHistoryRequest};
+use apex_replica::protocol::request::{FileRequest, TypedFileRequest};
+use apex_replica::protocol::timeline::TimelineRequest;
+use apex_replica::protocol::typed::Lines;
+use apex_replica::protocol::{Answer, ErrorCode, ErrorMessage};
 use tokio::time::Instant;
 
 use self::history::authors::Authors;
@@ -252,7 +251,7 @@ impl Files {
             }
             FileRequest::EditLines(files) => self.worker.enqueue(reply, |session| {
                 let failures = line_edits::perform(session, files)?;
-                FileRequest::EDIT_LINES_CODEC
+                TypedFileRequest::edit_lines()
                     .encode(&failures)
                     .map(Served::Answer)
             }),
@@ -276,9 +275,9 @@ impl Files {
             }
             FileRequest::Locate(directory, mentions) => self.answer_later(reply, move || {
                 let lines = locate::locate(&directory, &mentions);
-                TypedShellRequest::locate_from().encode(&Lines(lines))
+                TypedFileRequest::locate().encode(&Lines(lines))
             }),
-            FileRequest::Timeline(..) => ctx.answer(&reply, Err(extension::unsupported())),
+            FileRequest::Timeline(..) => ctx.answer(&reply, Err(ErrorMessage::misplaced())),
         }
         self.continue_reloads(ctx);
     }

@@ -1,7 +1,7 @@
 //! Converts the history's errors for the wire.
 
 use apex_history::error::HistoryError;
-use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_replica::protocol::{ErrorCode, ErrorMessage};
 
 pub(super) fn to_wire(error: HistoryError) -> ErrorMessage {
     let message = error.to_string();

@@ -9,7 +9,7 @@ use std::path::PathBuf;
 use apex_history::service::History;
 use apex_replica::ids::{Millis, Place};
 use apex_replica::journal::{Checkpoint, Kept, Marks};
-use apex_replica::protocol::v2::{ErrorCode, ErrorMessage, Latencies};
+use apex_replica::protocol::{ErrorCode, ErrorMessage, Latencies};
 use apex_replica::stored::warning::Warning;
 
 use self::erasure::Erasure;

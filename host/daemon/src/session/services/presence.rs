@@ -7,11 +7,9 @@ use apex_replica::ids::{AttachmentId, BufferId, ConnectionId, Millis, Shard};
 use apex_replica::log::SharedRecord;
 use apex_replica::model::entry::{AttachmentKind, BufferKind, BufferOp, MetaOp, Op};
 use apex_replica::model::state::State;
-use apex_replica::protocol::v2::ErrorCode;
-use apex_replica::protocol::v2::extension::presence::{
-    Participant, PresenceRequest, TypedPresenceRequest,
-};
-use apex_replica::protocol::v2::extension::typed::AnswerCodec;
+use apex_replica::protocol::ErrorCode;
+use apex_replica::protocol::presence::{Participant, PresenceRequest, TypedPresenceRequest};
+use apex_replica::protocol::typed::AnswerCodec;
 use apex_replica::replica::presence::Roster;
 use apex_replica::small_map::SmallMap;
 

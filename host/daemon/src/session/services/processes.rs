@@ -14,12 +14,10 @@ use apex_replica::limits::YIELD_LEN_MAX;
 use apex_replica::model::buffer::errors_name;
 use apex_replica::model::entry::MetaOp;
 use apex_replica::model::proposal::Change;
-use apex_replica::protocol::request::ProcessRequest;
-use apex_replica::protocol::v2::extension::cause::Cause;
-use apex_replica::protocol::v2::extension::shell::{BUILD_WINDOW, TypedShellRequest};
-use apex_replica::protocol::v2::{
-    Answer, ErrorCode, ErrorMessage, Pipe, PipeInput, PipeOutput, Run,
-};
+use apex_replica::protocol::cause::Cause;
+use apex_replica::protocol::request::{ProcessRequest, TypedProcessRequest};
+use apex_replica::protocol::shell::BUILD_WINDOW;
+use apex_replica::protocol::{Answer, ErrorCode, ErrorMessage, Pipe, PipeInput, PipeOutput, Run};
 use apex_replica::replica::node::Node;
 use apex_replica::replica::node::recent::CarryError;
 use apex_replica::replica::private;
@@ -127,7 +125,7 @@ impl Processes {
             }
             ProcessRequest::ResetVariables => {
                 self.launcher.environments.clear_overrides();
-                TypedShellRequest::reset_variables().encode(&())
+                TypedProcessRequest::reset_variables().encode(&())
             }
         };
 

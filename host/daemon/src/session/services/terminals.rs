@@ -18,10 +18,12 @@ use apex_replica::ids::{
 };
 use apex_replica::model::entry::{MetaOp, TermOp};
 use apex_replica::model::term::Frame;
-use apex_replica::protocol::request::{TerminalRequest, ToolTerminal, ToolTerminalReply};
-use apex_replica::protocol::v2::extension::cause::Cause;
-use apex_replica::protocol::v2::extension::terminal::{Activity, Input};
-use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage, Run, ServerMessage};
+use apex_replica::protocol::cause::Cause;
+use apex_replica::protocol::request::{
+    TerminalRequest, ToolTerminal, ToolTerminalReply, TypedTerminalRequest,
+};
+use apex_replica::protocol::terminal::{Activity, Input};
+use apex_replica::protocol::{Answer, ErrorCode, ErrorMessage, Run, ServerMessage};
 use apex_replica::replica::authority::Output;
 use apex_replica::replica::private::COMMAND_PLACEHOLDER;
 use apex_replica::replica::terminals;
@@ -478,7 +480,7 @@ impl Terminals {
             Event::Report { term, kind, resume } => (term, kind, resume),
             Event::Cleared(tool, code) => {
                 let exited = ToolTerminalReply::Exited(code);
-                return ctx.answer(&tool, TerminalRequest::OPEN_FOR_TOOL_CODEC.encode(&exited));
+                return ctx.answer(&tool, TypedTerminalRequest::open_for_tool().encode(&exited));
             }
             Event::Activity(term, activity) => return self.activities.publish(ctx, term, activity),
             Event::Shell(..) => return,

@@ -11,15 +11,14 @@ use std::collections::BTreeSet;
 
 use apex_replica::ids::{AttachmentId, BufferId};
 use apex_replica::log::SharedRecord;
-use apex_replica::model::buffer::Buffer;
 use apex_replica::model::decoration::Viewport;
 use apex_replica::model::entry::{AttachmentKind, MetaOp, Op};
 use apex_replica::model::proposal::Change;
 use apex_replica::model::records::Setting;
+use apex_replica::protocol::ErrorCode;
+use apex_replica::protocol::channel::ToTool;
 use apex_replica::protocol::event::Topic;
 use apex_replica::protocol::request::ToolRequest;
-use apex_replica::protocol::v2::ErrorCode;
-use apex_replica::protocol::v2::extension::channel::ToTool;
 use tokio::task::JoinSet;
 
 use self::decorations::Decorations;
@@ -169,8 +168,7 @@ impl Tools {
                 ctx.answer(&reply, answer);
             }
             ToolRequest::Set(id, key, value) => {
-                let version = ctx.state().buffer(id).map(Buffer::version);
-                let change = Change::set(id, version.unwrap_or_default(), Setting::new(key, value));
+                let change = Change::Set(id, Setting::new(key, value));
                 ctx.propose_then(vec![change], Then::Answer(reply));
             }
             ToolRequest::AcquireLease(buffer, ms) => self.leases.acquire(ctx, reply, buffer, ms),
@@ -198,13 +196,9 @@ impl Tools {
         if self.link.channel.has_subscription(ui.attachment, ui.id) {
             return self.decorations.replay(ctx.authority.node(), ui.attachment);
         }
-        let features = ui.connection().map(|it| ctx.authority.features(it));
-        self.link.channel.subscribe(
-            ui.attachment,
-            queue.clone(),
-            ui.id,
-            features.unwrap_or_default(),
-        );
+        self.link
+            .channel
+            .subscribe(ui.attachment, queue.clone(), ui.id);
         self.decorations.replay(ctx.authority.node(), ui.attachment);
         // This replaces the subscription of the same UI's earlier connection.
         let is_old = |topic: &Topic, old: &Reply| {

@@ -9,10 +9,10 @@ use apex_history::service::{History, Report};
 use apex_replica::model::entry::MetaOp;
 use apex_replica::model::records::{HISTORY_REVISION, LIST_SOURCE, PathDigest, TOLD_SECRET};
 use apex_replica::model::role::Role;
-use apex_replica::protocol::v2::extension::comparison::{Content, Show};
-use apex_replica::protocol::v2::extension::typed::AnswerCodec;
-use apex_replica::protocol::v2::extension::versions::{Contents, VersionRequest};
-use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_replica::protocol::comparison::{Content, Show};
+use apex_replica::protocol::typed::AnswerCodec;
+use apex_replica::protocol::versions::{Contents, VersionRequest};
+use apex_replica::protocol::{ErrorCode, ErrorMessage};
 use apex_replica::stored::warning::Warning;
 use apex_replica::text::name;
 

@@ -125,7 +125,7 @@ pub(super) fn in_place(
         && overwrite(&file, |file| copy_all(&backup.file, file)).is_err()
     {
         let mut message = format!(
-            "{}; the file may be damaged, so save it with Put!",
+            "{}; the file may be damaged, so choose `Put!`",
             describe(error)
         );
         if let Some(path) = &backup.path {

@@ -12,7 +12,7 @@ use std::process::Output;
 use std::time::Duration;
 
 use apex_replica::model::records::Unwritable;
-use apex_replica::protocol::v2::extension::sudo::PASSWORD_LEN_MAX;
+use apex_replica::protocol::request::Save;
 use apex_sys::xdg;
 use rustix::fs::Access;
 use tokio::process::Command;
@@ -82,7 +82,7 @@ pub(crate) fn save(
         let kept = backup.and_then(|it| it.path);
         let advice = kept.map(|path| format!(" or restore it from {}", path.display()));
         let message = format!(
-            "the file may be damaged, so save it with Put!{}",
+            "the file may be damaged, so choose `Put!`{}",
             advice.unwrap_or_default()
         );
         return Err(system("finish writing", target)(io::Error::other(message)).into());
@@ -121,7 +121,7 @@ fn run(target: &Path, new: &Path, old: &Path, password: &[u8]) -> io::Result<Out
         command.args(["-k", "-n"]);
     } else {
         command.args(["-k", "-S", "-p", ""]);
-        writer.write_all(&password[..password.len().min(PASSWORD_LEN_MAX)])?;
+        writer.write_all(&password[..password.len().min(Save::PASSWORD_LEN_MAX)])?;
         writer.write_all(b"\n")?;
     }
     drop(writer);

@@ -229,7 +229,12 @@ fn differences(git: &dyn Git, command: &[&str], trees: &[&str]) -> Result<IndexP
             [entry(old_mode, old)?, entry(new_mode, new)?],
         ))
     };
-    Ok(fields.chunks_exact(2).filter_map(parse).collect())
+    Ok(fields
+        .as_chunks::<2>()
+        .0
+        .iter()
+        .filter_map(|pair| parse(pair))
+        .collect())
 }
 
 fn stop(git: &dyn Git, refs: BTreeMap<String, String>) -> Result<Option<GitStop>> {

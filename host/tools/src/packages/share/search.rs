@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use apex_daemon::config::Paths;
-use apex_replica::protocol::v2::extension::catalogue::{ListedTool, Listing, ToolState};
+use apex_replica::protocol::catalogue::{ListedTool, Listing, ToolState};
 
 use super::catalogue::Catalogues;
 use crate::packages::install::Installed;

@@ -8,10 +8,10 @@ use apex_replica::ids::{ExecId, ViewId};
 use apex_replica::model::buffer::{Buffer, errors_name};
 use apex_replica::model::entry::{AttachmentKind, Exec};
 use apex_replica::model::state::State;
+use apex_replica::protocol::call::{Origin, Step};
+use apex_replica::protocol::exec::Report;
 use apex_replica::protocol::request::CommandRequest;
-use apex_replica::protocol::v2::extension::call::{Origin, Step};
-use apex_replica::protocol::v2::extension::exec::Report;
-use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_replica::protocol::{ErrorCode, ErrorMessage};
 use apex_replica::settings::claims;
 
 use super::pending::PendingRequests;

@@ -74,7 +74,7 @@ impl Config {
     pub(super) fn set_phase(&self, phase: Phase, note: impl Into<String>) {
         let attachment = self.status.attachment.get().map(|id| id.raw());
         let (id, tool) = (self.session, &*self.tool.name);
-        tracing::info!(tool, attachment, %id, "is {}", phase.name());
+        tracing::info!(tool, attachment, %id, "is {}", phase.state().name());
         self.status.set(phase, note);
     }
 

@@ -7,7 +7,7 @@ use apex_daemon::channels::reply::Delivery;
 use apex_daemon::channels::tool_port::ToolPort;
 use apex_replica::ids::ConnectionId;
 use apex_replica::model::entry::AttachmentKind;
-use apex_replica::protocol::v2::{ClientMessage, Hello, ServerMessage, SessionName, Takeover};
+use apex_replica::protocol::{ClientMessage, Hello, ServerMessage, SessionName, Takeover};
 use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep_until};
 

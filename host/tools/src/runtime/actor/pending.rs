@@ -20,7 +20,7 @@ use apex_replica::model::records::{self, FilesQuestion, PathDigest, Question, Se
 use apex_replica::model::state::State;
 use apex_replica::model::tool::{Launch, ToolRole};
 use apex_replica::protocol::request::{CommandRequest, Request};
-use apex_replica::protocol::v2::{ClientMessage, ServerMessage};
+use apex_replica::protocol::{ClientMessage, ServerMessage};
 use apex_replica::settings::roles::is_bundled;
 use apex_replica::text::name::quote;
 

@@ -8,8 +8,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use apex_daemon::channels::tool_channel::Channel;
 use apex_replica::ids::{AttachmentId, ProposalId, RequestId};
-use apex_replica::protocol::v2::extension::call::Step;
-use apex_replica::protocol::v2::extension::channel::ToUi;
+use apex_replica::protocol::call::Step;
+use apex_replica::protocol::channel::ToUi;
 
 /// A UI, and its request that carried a command.
 pub(super) type Caller = (AttachmentId, RequestId);

@@ -13,11 +13,11 @@ use apex_replica::ids::{AttachmentId, BufferId, ExecId, RequestId, Shard};
 use apex_replica::model::entry::Exec;
 use apex_replica::model::records::TOOL_TERMINALS;
 use apex_replica::model::tool::ToolRole;
-use apex_replica::protocol::request::CommandRequest;
-use apex_replica::protocol::v2::extension::channel::ToTool;
-use apex_replica::protocol::v2::extension::highlight::Source;
-use apex_replica::protocol::v2::extension::overlay::{self, Update};
-use apex_replica::protocol::v2::{ClientMessage, ServerMessage};
+use apex_replica::protocol::channel::ToTool;
+use apex_replica::protocol::highlight::Source;
+use apex_replica::protocol::overlay::{self, Update};
+use apex_replica::protocol::request::{CommandRequest, TerminalRequest};
+use apex_replica::protocol::{ClientMessage, ServerMessage};
 use apex_replica::settings::roles::Site;
 use tokio::time::{Instant, sleep_until};
 
@@ -349,7 +349,7 @@ impl<'w, 'a> Worker<'w, 'a> {
                 }
                 Effect::Type(term, bytes) => {
                     let bytes = bytes.into();
-                    let input = ClientMessage::TermInput { term, bytes };
+                    let input = ClientMessage::tell(TerminalRequest::Type(term, bytes));
                     pending.outgoing.push(input);
                 }
                 Effect::StartChild(id) => {
@@ -744,9 +744,9 @@ impl<'w, 'a> Worker<'w, 'a> {
         guest.calls.begin(exec, origin, state);
         self.serving.begin(call, exec.asked_by);
         self.instance.guest().requests.begin_command(call);
-        if let Some(features) = self.config.link.channel.features(exec.asked_by) {
+        if self.config.link.channel.is_subscribed(exec.asked_by) {
             let overlays = &mut self.instance.guest().overlays;
-            overlays.begin_command(name, exec, request, features);
+            overlays.begin_command(name, exec, request);
         }
         let mut executed = events::executed(exec, &self.feed.state);
         if let Some(at) = self.instance.guest().calls.primary(call, &self.feed.state) {

@@ -2,12 +2,12 @@
 
 use apex_daemon::channels::decorations::Change;
 use apex_replica::model::decoration::{Item, Kind, Layer};
+use apex_replica::protocol::call::Step;
+use apex_replica::protocol::channel::ToUi;
+use apex_replica::protocol::comparison::{ComparisonRequest, Content};
+use apex_replica::protocol::overlay::Update;
 use apex_replica::protocol::request::{CommandRequest, FileRequest, Request, ToolRequest};
-use apex_replica::protocol::v2::extension::call::Step;
-use apex_replica::protocol::v2::extension::channel::ToUi;
-use apex_replica::protocol::v2::extension::comparison::{ComparisonRequest, Content};
-use apex_replica::protocol::v2::extension::overlay::Update;
-use apex_replica::protocol::v2::extension::versions::VersionRequest;
+use apex_replica::protocol::versions::VersionRequest;
 
 /// `buffer` is the name of the change's buffer.
 pub(super) fn decorations(buffer: &str, change: &Change) -> Vec<String> {

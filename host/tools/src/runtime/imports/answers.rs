@@ -2,9 +2,9 @@
 
 use apex_replica::ids::Version;
 use apex_replica::model::decoration::{Diagnostic, Severity};
-use apex_replica::protocol::v2::extension::timeline::{ChangedFile, ChangedTexts, Operation};
-use apex_replica::protocol::v2::extension::typed::{AnswerCodec, Payload};
-use apex_replica::protocol::v2::extension::versions::FileVersion;
+use apex_replica::protocol::timeline::{ChangedFile, ChangedTexts, Operation};
+use apex_replica::protocol::typed::{AnswerCodec, Payload};
+use apex_replica::protocol::versions::FileVersion;
 use apex_replica::stored::history::{OperationKind, Remark};
 
 use crate::runtime::bindings::wit::answers::{self as wit, Host};

@@ -8,8 +8,8 @@ use apex_replica::limits::NAME_LEN_MAX;
 use apex_replica::model::comparison::{Comparison, Description, Mode, TEXT_LEN_MAX};
 use apex_replica::model::entry::BufferKind;
 use apex_replica::model::records::FOLLOW_ROWS;
+use apex_replica::protocol::comparison::{ComparisonRequest, Content, Show};
 use apex_replica::protocol::request::{FileRequest, Request};
-use apex_replica::protocol::v2::extension::comparison::{ComparisonRequest, Content, Show};
 use apex_replica::text::diff;
 
 use super::panels::{check_access, check_command, check_output_name};

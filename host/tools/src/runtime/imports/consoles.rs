@@ -47,12 +47,12 @@ impl consoles::Host for Guest {
         self.check_proposal()?;
         let top = self.state.buffer_of(ViewId::Top);
         let top = top.ok_or_else(|| Code::Retry.error("the session has no windows yet"))?;
-        let again = Box::new(Change::open_console(top, docking));
+        let again = Box::new(Change::OpenConsole(top, docking.into()));
         if let Some(call) = focus {
             docking.takes_focus = true;
             self.serve(call);
         }
-        let id = self.queue_proposal(vec![Change::open_console(top, docking)]);
+        let id = self.queue_proposal(vec![Change::OpenConsole(top, docking.into())]);
         self.consoles.names.insert(name.clone());
         self.effects
             .push(Effect::Console(name, Request::Show(id, again)));

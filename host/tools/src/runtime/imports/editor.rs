@@ -4,8 +4,8 @@ use apex_commands::exec::ToolAccess;
 use apex_replica::ids::{AttachmentId, BufferId, WindowId};
 use apex_replica::model::entry::{AttachmentKind, BufferKind};
 use apex_replica::protocol::event::Topic;
+use apex_replica::protocol::exec::{Mode, Submission};
 use apex_replica::protocol::request::{CommandRequest, FileRequest, Request, ToolRequest};
-use apex_replica::protocol::v2::extension::exec::{Mode, Submission};
 
 use crate::permissions::capability::Cap;
 use crate::runtime::bindings::{Code, Result, check_limit, duration, wit};

@@ -8,10 +8,8 @@ use apex_daemon::project::protection::Protections;
 use apex_daemon::storage::files::{name_of, path_of, paths};
 use apex_replica::model::meta::Meta;
 use apex_replica::model::records;
-use apex_replica::protocol::v2::extension::highlight::{
-    BLOCK_COUNT_MAX, CodeBlock, Source, StyledSpan,
-};
-use apex_replica::protocol::v2::extension::overlay::{PREVIEW_LINE_COUNT_MAX, Update};
+use apex_replica::protocol::highlight::{BLOCK_COUNT_MAX, CodeBlock, Source, StyledSpan};
+use apex_replica::protocol::overlay::{PREVIEW_LINE_COUNT_MAX, Update};
 use apex_replica::settings::language::{self, Languages};
 use apex_replica::settings::{BufferSettings, claims};
 use apex_replica::text::Span;

@@ -4,9 +4,9 @@ use std::path::Path;
 
 use apex_daemon::storage::files::name_of;
 use apex_replica::protocol::request::{FileRequest, Request};
-use apex_replica::protocol::v2::extension::timeline::{OnConflict, Reversal, TimelineRequest};
-use apex_replica::protocol::v2::extension::typed::{AnswerCodec, Typed};
-use apex_replica::protocol::v2::extension::versions::{LABEL_LEN_MAX, VersionRequest};
+use apex_replica::protocol::timeline::{OnConflict, Reversal, TimelineRequest};
+use apex_replica::protocol::typed::{AnswerCodec, Typed};
+use apex_replica::protocol::versions::{LABEL_LEN_MAX, VersionRequest};
 use apex_replica::stored::history::{CONTENTS_LEN_MAX, Period};
 
 use super::files;

@@ -1,7 +1,7 @@
 //! The `hovers` interface.
 
 use apex_replica::model::records;
-use apex_replica::protocol::v2::extension::overlay::{HoverAnswer, Update};
+use apex_replica::protocol::overlay::{HoverAnswer, Update};
 
 use super::highlighting::blocks;
 use super::overlays::popup_text;

@@ -3,9 +3,8 @@
 use apex_replica::ids::{AttachmentId, BufferId, ExecId, Version};
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::keymap::{Scope, VimMode};
-use apex_replica::protocol::features::Feature;
-use apex_replica::protocol::v2::extension::call::{Destination, Reach, Reader, Step};
-use apex_replica::protocol::v2::extension::channel::ToTool;
+use apex_replica::protocol::call::{Destination, Reach, Reader, Step};
+use apex_replica::protocol::channel::ToTool;
 use apex_replica::text::Span;
 
 use super::{keymaps, selections};
@@ -120,13 +119,12 @@ fn bindable_body(guest: &Guest, call: u64) -> Result<(BufferId, &Buffer)> {
     Ok((id, buffer))
 }
 
-/// Returns the UI that ran a command, if that is connected and knows this interface's steps.
+/// Returns the UI that ran a command, if that is connected.
 fn ui_of(guest: &Guest, call: u64) -> Result<AttachmentId> {
     guest.check_not_answering()?;
     let ui = guest.calls.get(call)?.asked_by;
-    match guest.identity.link.channel.features(ui) {
-        Some(features) if features.has(Feature::ToolInput) => Ok(ui),
-        Some(_) => Err(Code::Unsupported.error("this UI is too old for the command; update apex")),
-        None => Err(Code::NotFound.error("this needs a command that was run in a connected UI")),
+    if !guest.identity.link.channel.is_subscribed(ui) {
+        return Err(Code::NotFound.error("this needs a command that was run in a connected UI"));
     }
+    Ok(ui)
 }

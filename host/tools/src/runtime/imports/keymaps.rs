@@ -4,7 +4,7 @@ use apex_replica::ids::WindowId;
 use apex_replica::model::buffer::is_errors_name;
 use apex_replica::model::entry::BufferKind;
 use apex_replica::model::keymap::{Binding, Keymap, Scope};
-use apex_replica::protocol::v2::extension::call::Step;
+use apex_replica::protocol::call::Step;
 
 use crate::permissions::capability::Cap;
 use crate::runtime::bindings::wit::keymaps as wit;

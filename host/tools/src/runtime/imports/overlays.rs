@@ -3,8 +3,8 @@
 use apex_replica::ids::{AttachmentId, BufferId, Version, WindowId};
 use apex_replica::limits::NAME_LEN_MAX;
 use apex_replica::model::records;
-use apex_replica::protocol::v2::extension::channel::ToTool;
-use apex_replica::protocol::v2::extension::overlay::{self, Event, Update};
+use apex_replica::protocol::channel::ToTool;
+use apex_replica::protocol::overlay::{self, Event, Update};
 use apex_replica::text::Span;
 use apex_replica::text::edit::Splice;
 

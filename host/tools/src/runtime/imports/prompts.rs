@@ -2,9 +2,8 @@
 
 use std::ffi::OsStr;
 
-use apex_replica::protocol::features::Feature;
-use apex_replica::protocol::v2::extension::call::Step;
-use apex_replica::protocol::v2::extension::overlay::{SecretQuestion, Update};
+use apex_replica::protocol::call::Step;
+use apex_replica::protocol::overlay::{SecretQuestion, Update};
 
 use super::overlays::line;
 use crate::permissions::capability::Cap;
@@ -15,12 +14,7 @@ use crate::runtime::guest::Guest;
 
 impl wit::prompts::Host for Guest {
     fn ask_secret(&mut self, call: u64, title: String) -> Result<u64> {
-        let command = self.overlays.command(call)?;
-        if !command.features.has(Feature::Secrets) {
-            let message = "this UI is too old to ask for a password; restart it";
-            return Err(Code::Unsupported.error(message));
-        }
-        let command = command.request;
+        let command = self.overlays.command(call)?.request;
         self.overlays.open(call, None, |id| {
             Update::Secret(SecretQuestion {
                 id,

@@ -1,6 +1,6 @@
 //! The `questions` interface.
 
-use apex_replica::protocol::v2::extension::channel::ToolQuestion;
+use apex_replica::protocol::channel::ToolQuestion;
 
 use crate::permissions::capability::Cap;
 use crate::runtime::bindings::wit::questions::{self, Question};

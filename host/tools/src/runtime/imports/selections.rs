@@ -3,7 +3,7 @@
 use apex_replica::ids::{BufferId, Version};
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::records::WIN_INPUT;
-use apex_replica::protocol::v2::extension::call::{SELECTION_COUNT_MAX, SelectionList, Step};
+use apex_replica::protocol::call::{SELECTION_COUNT_MAX, SelectionList, Step};
 use apex_replica::selection::{Selection, Selections};
 
 use crate::permissions::capability::Cap;

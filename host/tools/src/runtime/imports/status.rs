@@ -1,7 +1,7 @@
 //! The `status` interface.
 
 use apex_replica::limits::NAME_LEN_MAX;
-use apex_replica::protocol::v2::extension::channel::StatusSegment;
+use apex_replica::protocol::channel::StatusSegment;
 
 use super::panels::check_command;
 use crate::permissions::capability::Cap;

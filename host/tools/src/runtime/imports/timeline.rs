@@ -1,9 +1,7 @@
 //! The `timeline` interface.
 
 use apex_replica::protocol::request::{FileRequest, Request};
-use apex_replica::protocol::v2::extension::timeline::{
-    OnConflict, Plan, Reversal, TimelineRequest,
-};
+use apex_replica::protocol::timeline::{OnConflict, Plan, Reversal, TimelineRequest};
 use apex_replica::stored::history::Period;
 
 use super::history::{ask_snapshots, check_buffers_under, resolve};

@@ -4,7 +4,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use apex_daemon::channels::tool_host::ToolConfig;
-use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage, ToolOrder};
+use apex_replica::protocol::{Answer, ErrorCode, ErrorMessage, ToolOrder};
 
 use super::catalog::{Catalog, FileState, Seat};
 use super::report::Report;
@@ -268,6 +268,6 @@ fn grantable(tool: &Report<'_>) -> Result<Arc<Package>> {
 
 fn unavailable(tool: &Report<'_>) -> ErrorMessage {
     let info = tool.info();
-    let message = format!("{} is {}: {}", info.name, info.state, info.note);
+    let message = format!("{} is {}: {}", info.name, info.state.name(), info.note);
     ErrorMessage::new(ErrorCode::Denied, message)
 }

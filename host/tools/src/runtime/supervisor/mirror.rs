@@ -8,7 +8,7 @@ use apex_daemon::channels::session_link::SessionLink;
 use apex_daemon::channels::tool_host::{SessionRecords, SessionSnapshot};
 use apex_daemon::tasks;
 use apex_replica::ids::{ConnectionId, RequestId};
-use apex_replica::protocol::v2::ClientMessage;
+use apex_replica::protocol::ClientMessage;
 
 use super::demand::Demand;
 use crate::runtime::replica::{Backlog, Chunk, Replica};

@@ -8,7 +8,7 @@ use apex_config::keys::KeyName;
 use apex_replica::model::meta::Grant;
 use apex_replica::model::records;
 use apex_replica::model::tool::ToolRole;
-use apex_replica::protocol::v2::{ToolInfo, ToolLoad};
+use apex_replica::protocol::{RunState, ToolInfo, ToolLoad};
 use apex_replica::settings::roles::KeyRank;
 
 use super::catalog::{Catalog, FileState, Seat, Slot};
@@ -134,7 +134,8 @@ impl<'a> Report<'a> {
                 .unwrap_or_default(),
             path: self.slot.path.display().to_string(),
             sha256: sha256.to_owned(),
-            state: state.to_owned(),
+            state,
+            roles: Vec::new(),
             note,
             restarts: sum(|status| &status.restarts),
             calls: sum(|status| &status.calls),
@@ -210,8 +211,8 @@ impl<'a> Report<'a> {
         })
     }
 
-    /// Returns the state in one word, and what happened and comes next.
-    fn state(&self) -> (&'static str, String) {
+    /// Returns the state, and what happened and comes next.
+    fn state(&self) -> (RunState, String) {
         match self.running {
             Some(Running {
                 version, actors, ..
@@ -225,35 +226,40 @@ impl<'a> Report<'a> {
                 let notes = [note, self.file_note(running)];
                 let notes: Vec<String> =
                     notes.into_iter().filter(|note| !note.is_empty()).collect();
-                (phase.name(), notes.join("; "))
+                (phase.state(), notes.join("; "))
             }
             None => match &self.slot.file {
                 FileState::Invalid { why, .. } => (
-                    "invalid",
+                    RunState::Invalid,
                     format!("{why}; it is checked again when the file changes"),
                 ),
                 FileState::Filter { package, .. }
                     if package.is_none() || self.slot.status.is_granted() =>
                 {
-                    ("filter", filters::usage(&self.slot.name))
+                    (RunState::Filter, filters::usage(&self.slot.name))
                 }
                 _ if self.slot.status == GrantStatus::Answered(Extent::None) => {
                     let name = &self.slot.name;
-                    ("denied", format!("`apex tool grant {name}` lets it run"))
+                    (
+                        RunState::Denied,
+                        format!("`apex tool grant {name}` lets it run"),
+                    )
                 }
-                _ if !self.slot.status.is_granted() => ("waiting", self.advice()),
+                _ if !self.slot.status.is_granted() => (RunState::Waiting, self.advice()),
                 FileState::Idle(source) => idle(&source.package),
-                FileState::Compiling(_) => ("compiling", "starts when it is compiled".to_owned()),
+                FileState::Compiling(_) => {
+                    (RunState::Compiling, "starts when it is compiled".to_owned())
+                }
                 FileState::Held(..) => {
                     let name = &self.slot.name;
                     let note = format!(
                         "apexd crashed twice while starting this tool; `apex tool reload {name}` \
                          tries again"
                     );
-                    ("held", note)
+                    (RunState::Held, note)
                 }
                 FileState::Ready(..) | FileState::Filter { .. } | FileState::RolledBack { .. } => {
-                    ("stopped", String::new())
+                    (RunState::Stopped, String::new())
                 }
             },
         }
@@ -335,8 +341,9 @@ pub(super) fn stray_row(stray: &Stray) -> ToolInfo {
         id: String::new(),
         path: shown(&stray.path.to_string_lossy()),
         sha256: String::new(),
-        state: "ignored".into(),
+        state: RunState::Ignored,
         note: shown(&stray.advice),
+        roles: Vec::new(),
         restarts: 0,
         calls: 0,
         entries: 0,
@@ -345,10 +352,10 @@ pub(super) fn stray_row(stray: &Stray) -> ToolInfo {
     }
 }
 
-fn idle(package: &Package) -> (&'static str, String) {
+fn idle(package: &Package) -> (RunState, String) {
     let languages = package.manifest.languages.join(" or ");
     (
-        "idle",
+        RunState::Idle,
         format!("starts when a file in {languages} is shown"),
     )
 }

@@ -83,7 +83,7 @@ async fn a_file_that_is_replaced_while_it_compiles_counts_as_it_lies_there_last(
         }
         .info();
         assert_eq!(
-            (info.state.as_str(), info.sha256.as_str()),
+            (info.state.name(), info.sha256.as_str()),
             ("invalid", &*sha256(b"\0asm\x0d\0\x01\0"))
         );
         assert!(info.note.contains("lifecycle"), "{}", info.note);

@@ -14,7 +14,7 @@ use apex_client::link::connection::Connection;
 use apex_client::path::name_of;
 use apex_replica::model::entry::AttachmentKind;
 use apex_replica::model::state::State;
-use apex_replica::protocol::v2::{Hello, Takeover};
+use apex_replica::protocol::{Hello, Takeover};
 use apex_replica::text::name::quote;
 use apex_replica::timeouts::Deadline;
 use apex_ui_model::input::{Input, Mouse, MouseKind};

@@ -3,10 +3,9 @@
 use std::path::{Path, PathBuf};
 
 use apex_client::path::name_of;
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::trust::Action;
-use apex_replica::protocol::v2::wording::Availability;
-use apex_replica::protocol::v2::{Answer, ClientMessage, Query, ToolLoad, ToolOrder};
+use apex_replica::protocol::request::{DaemonRequest, Request};
+use apex_replica::protocol::trust::Action;
+use apex_replica::protocol::{Answer, RunState, ToolLoad, ToolOrder};
 
 use super::script::Options;
 use crate::ask::{Asker, Context, Missing};
@@ -29,15 +28,15 @@ impl Tools {
     ) -> Result<Self, CliError> {
         let mut asker = Asker::connect(context, Missing::Start).await?;
         if options.is_trusted {
-            let trust = Request::SetTrust {
+            let trust = Request::Daemon(DaemonRequest::SetTrust {
                 action: Action::Trust,
                 directory: name_of(&context.directory),
                 is_explicit: true,
-            };
-            asker.ask_extension(WHAT, trust).await?;
+            });
+            asker.ask(WHAT, trust).await?;
         }
         let label = context.session.clone();
-        let create = |request| ClientMessage::SessionNew { request, label };
+        let create = DaemonRequest::CreateSession(label);
         asker.order(WHAT, create).await?;
         let names = files.iter().map(|file| name(file)).collect();
         let mut tools = Self { asker, names };
@@ -55,21 +54,23 @@ impl Tools {
     }
 
     async fn order(&mut self, order: ToolOrder) -> Result<Vec<String>, CliError> {
-        let message = |request| ClientMessage::Tool { request, order };
+        let message = DaemonRequest::ManageTool(order);
         self.asker.order(WHAT, message).await
     }
 
     /// Returns whether all tools have started. Fails if one has crashed or cannot run.
     pub(super) async fn are_ready(&mut self) -> Result<bool, CliError> {
-        let Answer::ToolLoads(loads) = self.asker.query(WHAT, None, Query::ToolLoads).await? else {
-            return Err(CliError::Unexpected(WHAT));
-        };
+        let loads = self
+            .asker
+            .ask_typed(WHAT, DaemonRequest::tool_usage())
+            .await?;
         let Some(failed) = loads.iter().find(|tool| has_failed(tool)) else {
-            return Ok(loads.len() >= self.names.len() && loads.iter().all(ToolLoad::is_ready));
+            return Ok(loads.len() >= self.names.len() && loads.iter().all(is_ready));
         };
-        let Answer::Tools(tools) = self.asker.query(WHAT, None, Query::Tools).await? else {
-            return Err(CliError::Unexpected(WHAT));
-        };
+        let tools = self
+            .asker
+            .ask_typed(WHAT, DaemonRequest::list_tools())
+            .await?;
         let (name, mut tools) = (&failed.name, tools.into_iter());
         let why = tools.find(|tool| tool.name == *name).map(|tool| tool.note);
         let why = why.unwrap_or_default();
@@ -80,8 +81,8 @@ impl Tools {
     pub(super) async fn logs(&mut self) -> Result<Vec<(String, Vec<String>)>, CliError> {
         let mut logs = Vec::new();
         for name in &self.names {
-            let query = Query::ToolLog(name.clone());
-            let Answer::Lines(lines) = self.asker.query(WHAT, None, query).await? else {
+            let query = DaemonRequest::ToolLog(name.clone());
+            let Answer::Lines(lines) = self.asker.ask(WHAT, query).await? else {
                 return Err(CliError::Unexpected(WHAT));
             };
             logs.push((name.clone(), lines));
@@ -95,6 +96,15 @@ fn name(file: &Path) -> String {
 }
 
 fn has_failed(tool: &ToolLoad) -> bool {
-    use Availability::{Compiling, Running};
-    tool.restarts > 0 || !matches!(tool.availability(), Running | Compiling)
+    tool.restarts > 0 || tool.state.has_crashed() || tool.state.is_disabled()
+}
+
+/// Returns whether a tool has started in the session, waits for a file in its language, or is a
+/// filter.
+const fn is_ready(tool: &ToolLoad) -> bool {
+    match tool.state {
+        RunState::Filter | RunState::Idle => true,
+        RunState::Running | RunState::Asleep => tool.calls > 0,
+        _ => false,
+    }
 }

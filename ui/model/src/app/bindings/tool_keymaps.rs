@@ -8,8 +8,7 @@ use apex_replica::model::keymap::{self, Scope, VimMode};
 use apex_replica::model::preset;
 use apex_replica::model::records::{BUNDLED_TOOL, TOOL_KEYMAP, TOOL_ROLE, TOOL_TERMINALS};
 use apex_replica::model::state::State;
-use apex_replica::protocol::features::Feature;
-use apex_replica::protocol::v2::extension::channel::ToTool;
+use apex_replica::protocol::channel::ToTool;
 use apex_replica::settings::roles;
 use apex_replica::sort::Sort;
 use apex_replica::text::wildcard;
@@ -152,7 +151,6 @@ impl ToolKeymaps {
         if self.reported == self.mode
             || is_busy && self.reported.is_some()
             || ws.session.is_offline()
-            || !ws.session.client.daemon_features().has(Feature::ToolInput)
         {
             return;
         }

@@ -8,7 +8,7 @@ use apex_replica::model::buffer::Buffer;
 use apex_replica::model::decoration::Kind;
 use apex_replica::model::panel::{self, COLUMN_SEPARATOR, Check, Dock, Expander, ICON_STYLE};
 use apex_replica::model::records::LIST_BUTTON;
-use apex_replica::protocol::v2::extension::highlight::StyledSpan;
+use apex_replica::protocol::highlight::StyledSpan;
 use apex_replica::sort::Sort;
 use apex_replica::text::Span;
 

@@ -63,7 +63,7 @@ pub(crate) fn download(ws: &mut Workspace) -> Result {
     require_access(ws)?;
     let view = ws.focused_body().unwrap_or(ViewId::Top);
     let Some(place) = file_of(ws, view) else {
-        return fail("nothing to download: this window has no file; save it with Put NAME");
+        return fail("nothing to download: this window has no file; choose `Put NAME` first");
     };
     if has_unsaved_changes(ws, &place) {
         return fail("not downloaded: the file has unsaved changes; save it first");

@@ -12,10 +12,9 @@ use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::{AttachmentKind, BufferKind, Exec};
 use apex_replica::model::proposal::Change;
 use apex_replica::model::records::ANSWERS_OFFERS;
-use apex_replica::protocol::features::Feature;
-use apex_replica::protocol::v2::extension::call::{Origin, SelectionList, Step};
-use apex_replica::protocol::v2::extension::channel::{ToTool, ToUi};
-use apex_replica::protocol::v2::{ClientMessage, ServerMessage};
+use apex_replica::protocol::call::{Origin, SelectionList, Step};
+use apex_replica::protocol::channel::{ToTool, ToUi};
+use apex_replica::protocol::{ClientMessage, ServerMessage};
 use apex_replica::selection::Selections;
 use apex_replica::settings::claims;
 use apex_replica::timeouts::Deadline;
@@ -281,9 +280,8 @@ impl Call {
 /// Returns the tool that will run a command and report on it.
 fn recipient(ws: &Workspace, exec: &Exec) -> Option<AttachmentId> {
     let state = ws.state();
-    let features = ws.session.client.daemon_features();
     let is_refused = ws.session.is_watcher || state.is_private(exec.buffer);
-    if exec.is_look || is_refused || !features.has(Feature::CommandSteps) {
+    if exec.is_look || is_refused {
         return None;
     }
     let name = claims::command_tool(state, exec.text.split_whitespace().next()?, exec.view)?;

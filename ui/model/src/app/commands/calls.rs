@@ -7,7 +7,7 @@ use apex_commands::exec::Effect;
 use apex_replica::ids::AttachmentId;
 use apex_replica::model::entry::MetaOp;
 use apex_replica::model::proposal::Change;
-use apex_replica::protocol::v2::ClientMessage;
+use apex_replica::protocol::ClientMessage;
 use apex_replica::replica::judge::FollowUp;
 use apex_replica::replica::private::is_private_name;
 
@@ -71,10 +71,9 @@ impl Calls<'_> {
             return;
         }
         match follow_up {
-            FollowUp::Open { address, .. } if Change::address_beside(address).is_some() => {}
             FollowUp::Open { path, .. } => self.watch(ws, goal_of_opening(ws, path)),
             FollowUp::Look { .. } => self.watch(ws, Goal::Unknown),
-            FollowUp::Put { .. } | FollowUp::Get(_) => {}
+            FollowUp::OpenBeside { .. } | FollowUp::Put { .. } | FollowUp::Get(_) => {}
         }
     }
 
@@ -84,10 +83,9 @@ impl Calls<'_> {
             return;
         }
         match ws.causes.next_move() {
-            Some(Change::Open { address, .. }) if Change::address_beside(address).is_some() => {}
+            Some(Change::OpenBeside { .. }) | None => {}
             Some(Change::Open { path, .. }) => self.watch(ws, goal_of_opening(ws, path)),
             Some(_) => self.watch(ws, Goal::Unknown),
-            None => {}
         }
     }
 

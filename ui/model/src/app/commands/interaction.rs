@@ -4,8 +4,8 @@
 //! which a command can end therefore leads to one place, which settles the keys that it was given.
 
 use apex_replica::ids::{RequestId, ViewId};
-use apex_replica::protocol::v2::extension::call::{Destination, Reader};
-use apex_replica::protocol::v2::extension::channel::ToTool;
+use apex_replica::protocol::call::{Destination, Reader};
+use apex_replica::protocol::channel::ToTool;
 use apex_replica::text::Span;
 use apex_replica::text::edit::{self, Bias};
 

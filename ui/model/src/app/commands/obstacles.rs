@@ -8,7 +8,7 @@ use apex_commands::exec::absence::is_starting;
 use apex_config::{bundled, commands, fallbacks};
 use apex_replica::ids::ViewId;
 use apex_replica::model::tool::ToolRole;
-use apex_replica::protocol::v2::extension::overlay::Obstacle;
+use apex_replica::protocol::overlay::Obstacle;
 use apex_replica::settings::roles;
 use apex_replica::text::name::quote;
 
@@ -274,7 +274,7 @@ fn explain(ws: &mut Workspace, view: ViewId, name: &str, failure: Failure) -> Op
                 access.arguments(tool)
             )
         }
-        _ => format!("{name} needs a trusted project; run Trust"),
+        _ => format!("{name} needs a trusted project; choose `Trust`"),
     });
     None
 }

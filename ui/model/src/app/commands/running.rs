@@ -3,8 +3,7 @@
 
 use apex_commands::exec::{Engine, Invocation, Kind, Ticket, path};
 use apex_replica::ids::{AttachmentId, Millis, RequestId};
-use apex_replica::protocol::v2::ServerMessage;
-use apex_replica::protocol::v2::extension::call;
+use apex_replica::protocol::{ServerMessage, call};
 use apex_replica::small_map::SmallMap;
 use apex_replica::text::name;
 

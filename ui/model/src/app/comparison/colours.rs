@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use apex_replica::ids::{AttachmentId, BufferId};
 use apex_replica::model::decoration::{Item, Kind, Layer};
 use apex_replica::model::records::{BUNDLED_TOOL, HIGHLIGHTER};
-use apex_replica::protocol::v2::extension::highlight::{Source, StyledSpan};
+use apex_replica::protocol::highlight::{Source, StyledSpan};
 use apex_replica::settings::BufferSettings;
 use apex_replica::sort::Gather;
 use apex_replica::text::{Span, Text};

@@ -6,7 +6,8 @@ use apex_commands::exec::path::{expand_home, home};
 use apex_commands::exec::{self, Invocation};
 use apex_replica::ids::{RequestId, ViewId};
 use apex_replica::model::entry::BufferKind;
-use apex_replica::protocol::v2::{Answer, ClientMessage};
+use apex_replica::protocol::Answer;
+use apex_replica::protocol::request::FileRequest;
 use apex_replica::replica::tag_text::tag_name;
 use apex_replica::text::{Span, name};
 use apex_replica::word::{is_name_symbol, is_word};
@@ -90,11 +91,7 @@ impl Completer {
             "" => ".".into(),
             parent => expand_home(parent, home(ws.state())),
         };
-        let request = ws.session.request(|request| ClientMessage::FileRead {
-            request,
-            directory,
-            path,
-        });
+        let request = ws.session.request(FileRequest::Read { directory, path });
         self.lookup = Some(Lookup {
             request,
             typed,

@@ -10,7 +10,7 @@ use apex_replica::model::buffer::history::Group;
 use apex_replica::model::entry::{AttachmentKind, BufferKind};
 use apex_replica::model::proposal::Change;
 use apex_replica::model::records::{REDOES, UNDOES};
-use apex_replica::protocol::v2::ServerMessage;
+use apex_replica::protocol::ServerMessage;
 use apex_replica::replica::anchor::{Anchor, Gravity, Revision};
 use apex_replica::selection::Selections;
 use apex_replica::text::edit::{Bias, Splice};

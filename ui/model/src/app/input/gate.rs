@@ -6,7 +6,7 @@
 
 use apex_commands::exec::Kind;
 use apex_replica::ids::{Millis, ViewId};
-use apex_replica::protocol::v2::wording;
+use apex_replica::protocol::wording;
 
 use super::course::Course;
 use super::queue::Queue;

@@ -138,7 +138,7 @@ fn admit_exit(ws: &mut Workspace, invocation: Invocation) -> Result<Option<Invoc
         view,
         Task::Command(Invocation::Command { view, text }, None),
     )?;
-    ws.info("exiting after the queued commands; Exit again to quit without them");
+    ws.info("exiting after the queued commands; `Exit` again to leave without them");
     Ok(None)
 }
 

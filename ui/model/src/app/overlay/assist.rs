@@ -15,7 +15,7 @@ mod words;
 use apex_replica::ids::{AttachmentId, GroupId, Millis, ViewId};
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::BufferKind;
-use apex_replica::protocol::v2::extension::overlay::{Resolution, Update};
+use apex_replica::protocol::overlay::{Resolution, Update};
 use apex_replica::settings::BufferSettings;
 use apex_replica::text::edit::Splice;
 use apex_replica::word::{is_name_symbol, is_word};

@@ -20,8 +20,8 @@ mod waiting;
 use apex_commands::exec::{self, Invocation, Kind, UiCommand, kind_of};
 use apex_replica::ids::{AttachmentId, Millis, RequestId, ViewId};
 use apex_replica::model::entry::BufferKind;
-use apex_replica::protocol::v2::extension::overlay::{self, Choice, Event, Location, Update};
-use apex_replica::protocol::v2::{Answer, Query};
+use apex_replica::protocol::overlay::{self, Choice, Event, Location, Update};
+use apex_replica::protocol::request::{DaemonRequest, TypedDaemonRequest};
 use apex_replica::replica::viewer::READ_ONLY;
 use apex_replica::replica::windows::tags;
 
@@ -235,7 +235,7 @@ impl Dialogs {
 
     /// Runs `Sessions`: switches to the named session, or lets the user pick one.
     pub(crate) fn show_sessions(&mut self, ws: &mut Workspace, name: &str) {
-        let request = ws.session.query(Query::Sessions);
+        let request = ws.session.ask(DaemonRequest::ListSessions);
         let options = options("Sessions", name);
         let mut picker = Picker::new(options, Shape::List, ws.now);
         if !ws.session.is_watcher {
@@ -648,9 +648,10 @@ impl Dialogs {
             inquiry,
         } = &dialog.owner
             && *inquiry == Some(request)
-            && let Ok(Answer::Tools(all)) = answer
+            && let Ok(answer) = answer
+            && let Ok(all) = TypedDaemonRequest::list_tools().decode(answer)
         {
-            match waiting::explain(ws, command, all) {
+            match waiting::explain(ws, command, &all) {
                 Ok(status) => dialog.picker.set_status(status),
                 Err(remedy) => dialog.abandon(&remedy),
             }
@@ -659,15 +660,15 @@ impl Dialogs {
             && *id == request
         {
             let name = name.clone();
-            match answer {
-                Ok(Answer::Sessions(all)) if all.iter().any(|session| session.label == name) => {
+            let codec = TypedDaemonRequest::list_sessions();
+            match answer.clone().and_then(|answer| codec.decode(&answer)) {
+                Ok(all) if all.iter().any(|session| session.label == name) => {
                     self.open = None;
                     self.switch_to(ws, &name);
                 }
-                Ok(Answer::Sessions(all)) => {
-                    dialog.fill(sources::sessions(all, &ws.state().meta().label));
+                Ok(all) => {
+                    dialog.fill(sources::sessions(&all, &ws.state().meta().label));
                 }
-                Ok(_) => {}
                 Err(error) => dialog.abandon(&error.message),
             }
         }

@@ -9,9 +9,8 @@ use apex_commands::exec;
 use apex_config::actions::Place;
 use apex_replica::ids::{RequestId, ViewId, WindowId};
 use apex_replica::model::entry::BufferKind;
-use apex_replica::protocol::features::Feature;
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::exec::{Mode, Packet, Submission};
+use apex_replica::protocol::exec::{Mode, Packet, Submission};
+use apex_replica::protocol::request::{CommandRequest, DaemonRequest, Request};
 
 use super::canvas::Canvas;
 use super::{Context, Overlay, Presence, Response};
@@ -109,17 +108,15 @@ impl Start {
             "Recent files".into(),
             recent.map(|path| format!("{root}{path}")),
         );
-        let can_ask = ws
-            .session
-            .client
-            .daemon_features()
-            .has(Feature::OutputForUis);
-        if can_ask && ws.session.is_live() {
+        if ws.session.is_live() {
             let rows = table.listed_in(Place::StartFiles);
             self.unasked = rows
                 .map(|row| (row.label().into(), row.name().into()))
                 .collect();
-            self.trust = Some(ws.session.ask(Request::RequireTrust(root.into())));
+            self.trust = Some(
+                ws.session
+                    .ask(Request::Daemon(DaemonRequest::RequireTrust(root.into()))),
+            );
         }
     }
 
@@ -130,7 +127,7 @@ impl Start {
         let offered = Vec::from_iter(self.unasked.extract_if(.., is_offered));
         for (heading, text) in offered {
             let mode = Mode::Execute;
-            let request = Request::run_command(Submission { window, text, mode });
+            let request = CommandRequest::run(Submission { window, text, mode });
             self.asked.push((ws.session.ask_typed(request), heading));
         }
     }

@@ -2,8 +2,8 @@
 
 use apex_replica::ids::{ViewId, WindowId};
 use apex_replica::model::buffer::View;
-use apex_replica::protocol::v2::extension::call::SelectionList;
-use apex_replica::protocol::v2::extension::presence::{Participant, Position};
+use apex_replica::protocol::call::SelectionList;
+use apex_replica::protocol::presence::{Participant, Position};
 use apex_replica::text::Span;
 
 use crate::app::failure::{Result, fail};

@@ -1,7 +1,7 @@
 //! Routes the front end's events to the parts.
 
 use apex_replica::ids::{Shard, ViewId};
-use apex_replica::protocol::v2::ServerMessage;
+use apex_replica::protocol::ServerMessage;
 
 use super::Router;
 use crate::app::browser::{presses, transfer};

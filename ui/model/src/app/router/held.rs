@@ -56,6 +56,15 @@ impl Router {
             .is_some_and(|held| held.has_private_text())
     }
 
+    /// Returns whether the next key would mean the same to a UI that has just started.
+    pub(crate) fn is_at_rest(&self, ws: &Workspace) -> bool {
+        let has_overlay = self.overlays.is_asking() || self.overlays.search.is_open();
+        let is_in_mode = self.bindings.is_in_sequence()
+            || self.bindings.mode(ws).is_some()
+            || ws.has_vim_keys() && !self.vim.is_idle();
+        !has_overlay && !is_in_mode && !self.has_earlier_input() && self.pointer.is_idle()
+    }
+
     /// Returns whether a new input would have to wait its turn.
     pub(super) fn has_earlier_input(&self) -> bool {
         !self.gate.is_empty() || self.gate.queue.has_steps() || self.macros.is_playing()

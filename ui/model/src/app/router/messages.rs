@@ -3,10 +3,10 @@
 use apex_commands::exec::Engine;
 use apex_replica::ids::{Shard, ViewId};
 use apex_replica::model::entry::{MetaOp, Op};
-use apex_replica::protocol::v2::ServerMessage;
-use apex_replica::protocol::v2::extension::call::Step;
-use apex_replica::protocol::v2::extension::channel::ToUi;
-use apex_replica::protocol::v2::extension::overlay::Update;
+use apex_replica::protocol::ServerMessage;
+use apex_replica::protocol::call::Step;
+use apex_replica::protocol::channel::ToUi;
+use apex_replica::protocol::overlay::Update;
 use apex_replica::replica::client::ClientEvent;
 
 use super::Router;

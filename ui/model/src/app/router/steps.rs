@@ -2,7 +2,7 @@
 
 use apex_commands::exec::Invocation;
 use apex_replica::ids::{GroupId, ViewId};
-use apex_replica::protocol::v2::extension::call::{SelectionList, Step};
+use apex_replica::protocol::call::{SelectionList, Step};
 use apex_replica::text::edit::Bias;
 
 use super::Router;

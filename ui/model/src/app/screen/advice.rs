@@ -1,14 +1,13 @@
 //! Puts the advice of messages into the words of the menu.
 //!
-//! A message names commands, because the same text reaches scripts, logs and released UIs. Only
+//! A message names commands, because the same text reaches scripts and logs. Only
 //! this UI knows its menu and its keys, so it substitutes the labels as it shows the message.
 
 use apex_commands::exec::Kind;
 use apex_config::actions::Place;
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::BufferKind;
-use apex_replica::protocol::v2::wording::advice::{self, Piece};
-use apex_replica::protocol::v2::wording::unquoted;
+use apex_replica::protocol::wording::advice::{self, Piece};
 
 use crate::app::bindings::{Bindings, CANCEL_KEY};
 use crate::app::table::Row;
@@ -40,9 +39,8 @@ impl<'a> Advisor<'a> {
         if !self.has_menu() {
             return message.into();
         }
-        let message = unquoted::quote_commands(message);
-        let Some((problem, remedy)) = advice::split(&message) else {
-            return message;
+        let Some((problem, remedy)) = advice::split(message) else {
+            return message.into();
         };
 
         let mut text = format!("{problem}; ");

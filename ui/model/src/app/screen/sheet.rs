@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use apex_replica::protocol::v2::extension::highlight::StyledSpan;
+use apex_replica::protocol::highlight::StyledSpan;
 
 use crate::app::workspace::Workspace;
 use crate::browser::parts::{Button, Controls, Part, Span};

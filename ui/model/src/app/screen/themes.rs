@@ -5,8 +5,6 @@ use std::sync::Arc;
 use apex_config::settings::THEME;
 use apex_replica::ids::RequestId;
 use apex_replica::model::records;
-use apex_replica::protocol::features::Feature;
-use apex_replica::protocol::v2::extension::Request;
 
 use crate::app::failure::{Result, fail};
 use crate::app::settings::save;
@@ -124,16 +122,20 @@ impl Themes {
     /// Like [`Self::choose`], and also makes it the theme in the user's settings.
     pub(crate) fn keep(&mut self, ws: &mut Workspace, name: &str) -> Result {
         self.choose(ws, name)?;
-        if ws.session.client.daemon_features().has(Feature::KeepTheme) {
-            let is_as_chosen =
-                self.required().is_none() && self.scheme().is_some_and(|own| own.warning.is_none());
-            let confirmation = match is_as_chosen {
-                true => format!("theme {name} is saved in your settings"),
-                // The reason why it looks different matters more.
-                false => ws.message.text.clone(),
-            };
-            save(ws, Request::KeepTheme(name.into()), confirmation);
-        }
+
+        let is_as_chosen =
+            self.required().is_none() && self.scheme().is_some_and(|own| own.warning.is_none());
+        let confirmation = match is_as_chosen {
+            true => format!("theme {name} is saved in your settings"),
+            // The reason why it looks different matters more.
+            false => ws.message.text.clone(),
+        };
+        save(
+            ws,
+            crate::app::settings::request(None, "theme", name),
+            confirmation,
+        );
+
         Ok(())
     }
 

@@ -4,7 +4,7 @@
 use apex_replica::ids::{AttachmentId, BufferId, ViewId};
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::records::{AWAITED, UNSAVED_BEFORE_WAIT};
-use apex_replica::protocol::v2::extension::comparison::name_for;
+use apex_replica::protocol::comparison::name_for;
 
 use crate::app::bindings::Bindings;
 use crate::app::events::{Exit, Opening};

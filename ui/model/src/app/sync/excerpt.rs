@@ -3,9 +3,9 @@
 use apex_replica::ids::RequestId;
 use apex_replica::model::entry::BufferKind;
 use apex_replica::model::state::State;
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::typed::{Piece, Typed};
-use apex_replica::protocol::v2::{ClientMessage, Hello, ServerMessage};
+use apex_replica::protocol::request::{Inspection, Request};
+use apex_replica::protocol::typed::{Piece, Typed};
+use apex_replica::protocol::{ClientMessage, Hello, ServerMessage};
 use apex_replica::replica::windows;
 
 use crate::app::bindings::Bindings;
@@ -31,7 +31,8 @@ impl Excerpt {
         };
         let id = ws.session.client.next_request();
         let rows = ws.geometry.size.height;
-        let Typed { request, codec } = Request::excerpt(hello.session.clone(), rows);
+        let Typed { request, codec } = Inspection::excerpt(rows);
+        let request = Request::Inspect(Some(hello.session.clone()), request);
         self.requested = Some((Asked { id, codec }, hello));
         Some((id, request))
     }

@@ -61,7 +61,7 @@ impl ExitGuard {
             .chain(warnings)
             .collect();
         let message = format!("{}; {}", repeat_to_quit(ws), all.join("; "));
-        self.unasked = Some(all).filter(|_| !ws.session.is_acme());
+        self.unasked = (!ws.session.is_acme()).then_some(all);
         message
     }
 
@@ -244,7 +244,7 @@ fn private_warnings(ws: &Workspace, engine: &Engine, recovery: &Recovery) -> Vec
         "if the daemon stops"
     };
     let unsaved = format!("unsaved private text is lost {when}: {}", list(&names));
-    let unsaved = Some(unsaved).filter(|_| !names.is_empty());
+    let unsaved = (!names.is_empty()).then_some(unsaved);
     recovery.warning().into_iter().chain(unsaved).collect()
 }
 
@@ -302,6 +302,11 @@ impl Unconfirmed<'_> {
         let session = &self.ws.session;
         let is_online = session.is_attached() && !session.is_offline();
         self.is_archiving || is_online && (session.client.is_inheriting() || self.exists())
+    }
+
+    pub(crate) fn has_private_text(self) -> bool {
+        unconfirmed_warning(self.ws).is_some()
+            || !private_warnings(self.ws, self.engine, self.recovery).is_empty()
     }
 
     pub(crate) fn must_ask(self) -> bool {

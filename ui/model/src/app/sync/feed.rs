@@ -4,10 +4,9 @@ use std::collections::BTreeSet;
 
 use apex_commands::exec::Engine;
 use apex_replica::ids::{RequestId, Shard};
-use apex_replica::protocol::features::{Feature, Features};
-use apex_replica::protocol::v2::ServerMessage;
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::feed::{Delivery, FeedRequest};
+use apex_replica::protocol::feed::{Delivery, FeedRequest};
+use apex_replica::protocol::request::Request;
+use apex_replica::protocol::{ClientMessage, ServerMessage};
 
 use crate::app::events::{Effect, Opening};
 use crate::app::workspace::Workspace;
@@ -24,8 +23,8 @@ pub(crate) struct Feed {
 }
 
 impl Feed {
-    pub(crate) fn connect(&mut self, features: Features, opening: &Opening) {
-        self.is_on = opening.is_remote && features.has(Feature::Feed);
+    pub(crate) fn connect(&mut self, opening: &Opening) {
+        self.is_on = opening.is_remote;
         self.wanted.clear();
         self.probe = None;
     }
@@ -42,7 +41,10 @@ impl Feed {
             inventory.copies.clear();
         }
         let request = Request::Feed(FeedRequest::Inventory(inventory));
-        Some(Effect::Request(RequestId::default(), request))
+        Some(Effect::Send(ClientMessage::Request(
+            RequestId::default(),
+            request,
+        )))
     }
 
     pub(crate) fn observe(&mut self, message: &ServerMessage) {

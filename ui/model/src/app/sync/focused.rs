@@ -3,7 +3,7 @@
 
 use apex_commands::exec::Engine;
 use apex_replica::ids::{Shard, ViewId, WindowId};
-use apex_replica::protocol::v2::ServerMessage;
+use apex_replica::protocol::ServerMessage;
 
 use crate::app::input::gate::Gate;
 use crate::app::target::Target;

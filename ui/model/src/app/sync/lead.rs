@@ -1,6 +1,6 @@
 //! Keeps the daemon informed of where this UI's user is, so that the lead and the leases follow.
 
-use apex_replica::protocol::v2::extension::Request;
+use apex_replica::protocol::request::Request;
 use apex_replica::replica::sharing;
 
 use crate::app::workspace::Workspace;

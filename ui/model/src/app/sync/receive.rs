@@ -1,6 +1,6 @@
 //! Passes the daemon's messages to the client, and keeps the user's place while they take effect.
 
-use apex_replica::protocol::v2::ServerMessage;
+use apex_replica::protocol::ServerMessage;
 use apex_replica::replica::client::ClientEvent;
 use apex_replica::replica::windows::focus_view;
 

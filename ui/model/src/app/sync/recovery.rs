@@ -6,7 +6,7 @@ use apex_replica::ids::{BufferId, Incarnation, NoticeId, Version};
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::{AttachmentKind, BufferKind, MetaOp};
 use apex_replica::model::state::State;
-use apex_replica::protocol::v2::{ErrorCode, ServerMessage};
+use apex_replica::protocol::{ErrorCode, ServerMessage};
 use apex_replica::replica::client::ClientEvent;
 use apex_replica::replica::node::marks::Divergence;
 use apex_replica::replica::{private, windows};

@@ -10,7 +10,7 @@ use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::{BufferKind, BufferOp};
 use apex_replica::model::records;
 use apex_replica::model::state::State;
-use apex_replica::protocol::v2::{ErrorCode, ServerMessage};
+use apex_replica::protocol::{ErrorCode, ServerMessage};
 use apex_replica::replica::buffers;
 use apex_replica::replica::node::{Node, NodeError};
 use apex_replica::replica::windows::{self, Placement};
@@ -91,9 +91,9 @@ impl SoleCopies {
                     if self.focused == Some(id) {
                         ws.set_focus(view);
                     }
-                    "damaged journal: this UI restored your text; see Notices".into()
+                    "damaged journal: this UI restored your text; see `Notices`".into()
                 }
-                Ok(None) => "damaged journal: your text is in +Recovered; see Notices".into(),
+                Ok(None) => "damaged journal: your text is in +Recovered; see `Notices`".into(),
                 Err(error) => {
                     self.homeless.push(copy);
                     format!("cannot restore a buffer: {error}; it is saved to a file when you exit")

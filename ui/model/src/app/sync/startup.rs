@@ -7,12 +7,10 @@ use apex_replica::ids::{
 };
 use apex_replica::limits::TRANSFER_MS;
 use apex_replica::model::entry::{AttachmentKind, BufferKind};
-use apex_replica::protocol::features::Feature;
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::comparison::command_for;
-use apex_replica::protocol::v2::extension::shell::ShellRequest;
-use apex_replica::protocol::v2::extension::typed::Lines;
-use apex_replica::protocol::v2::{Answer, ClientMessage};
+use apex_replica::protocol::Answer;
+use apex_replica::protocol::comparison::command_for;
+use apex_replica::protocol::request::{DaemonRequest, FileRequest};
+use apex_replica::protocol::typed::Lines;
 use apex_replica::replica::node::{Node, NodeError};
 use apex_replica::replica::private::is_private_name;
 use apex_replica::replica::windows::{self, Placement};
@@ -206,9 +204,8 @@ impl Startup {
         let result = windows::set_user_directory(ws.node_mut(), &path);
         ws.check(result);
         let subject = named.unwrap_or_else(|| path.clone());
-        let can_ask = ws.session.client.daemon_features().has(Feature::Extensions);
-        if subject != "/" && can_ask && !resumes {
-            let request = ShellRequest::project(subject).map(Request::Shell);
+        if subject != "/" && !resumes {
+            let request = DaemonRequest::find_project(subject);
             self.project = Some((ws.session.ask_typed(request), path));
         }
     }
@@ -268,8 +265,7 @@ impl Startup {
         } else if replaces.is_some()
             || files.is_empty() && !ws.session.is_watcher && !is_listed(&path) && !is_at_home
         {
-            let request = ws.session.request(|request| ClientMessage::FileOpen {
-                request,
+            let request = ws.session.request(FileRequest::Open {
                 directory: "/".into(),
                 path,
             });

@@ -3,7 +3,8 @@
 use apex_replica::ids::{TermId, ViewId};
 use apex_replica::model::buffer::View;
 use apex_replica::model::term::{Term, mode};
-use apex_replica::protocol::v2::ClientMessage;
+use apex_replica::protocol::ClientMessage;
+use apex_replica::protocol::request::TerminalRequest;
 use apex_replica::small_map::SmallMap;
 use apex_replica::text::Span;
 
@@ -117,16 +118,17 @@ impl TerminalViews {
                 .filter(|area| area.height > 0 && area.width > 1)
                 .map(|area| (area.width, area.height))
                 .reduce(|a, b| (a.0.min(b.0), a.1.min(b.1)));
-            let current = Some(current).filter(|_| !ws.session.client.is_sharing());
+            let current = (!ws.session.client.is_sharing()).then_some(current);
             if let Some((columns, rows)) = wanted
                 && wanted != known.requested_size.or(current)
             {
                 known.requested_size = wanted;
-                ws.session.outbox.push(ClientMessage::TermResize {
-                    term: *id,
-                    columns,
-                    rows,
-                });
+                ws.session
+                    .outbox
+                    .push(ClientMessage::tell(TerminalRequest::Resize(
+                        *id,
+                        (columns, rows),
+                    )));
             }
         }
     }

@@ -2,7 +2,7 @@
 
 use apex_replica::ids::{RequestId, Shard, ViewId, WindowId};
 use apex_replica::limits;
-use apex_replica::protocol::v2::extension::Request;
+use apex_replica::protocol::request::TerminalRequest;
 
 use crate::app::failure::{Failure, Result, fail};
 use crate::app::workspace::Workspace;
@@ -118,7 +118,7 @@ fn request(ws: &mut Workspace, window: WindowId, text: &str) -> Result<RequestId
         text: text.to_owned(),
     }
     .encode();
-    let id = ws.session.ask(Request::WindowInput { window, bytes });
+    let id = ws.session.ask(TerminalRequest::WindowInput(window, bytes));
     ws.session.checked.insert(id);
     Ok(id)
 }

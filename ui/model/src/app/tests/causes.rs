@@ -3,8 +3,10 @@
 use apex_replica::ids::{AttachmentId, NoticeId, ProposalId};
 use apex_replica::model::entry::AttachmentKind;
 use apex_replica::model::proposal::{Atomicity, Proposal};
-use apex_replica::protocol::v2::extension::cause::Cause;
-use apex_replica::protocol::v2::extension::exec::{Mode, Packet, Submission};
+use apex_replica::protocol::cause::Cause;
+use apex_replica::protocol::event::Topic;
+use apex_replica::protocol::exec::{Mode, Packet, Submission};
+use apex_replica::protocol::request::CommandRequest;
 
 use super::company::take_turn;
 use super::panes::{project, visible};
@@ -243,7 +245,7 @@ fn a_scripts_command_does_not_divide_typing() {
         let serving = ui
             .requests
             .iter()
-            .find(|(_, it)| *it == extension::Request::ServeCommands);
+            .find(|(_, it)| *it == Request::Subscribe(Topic::Commands));
         let submission = Submission {
             window: ui.app.ws.last_window.unwrap(),
             text: text.into(),
@@ -260,7 +262,9 @@ fn a_scripts_command_does_not_divide_typing() {
             .requests
             .iter()
             .find_map(|(_, it)| match it {
-                extension::Request::CommandFinished(1, report) => Some(report.error.is_some()),
+                Request::Command(CommandRequest::Finished(1, report)) => {
+                    Some(report.error.is_some())
+                }
                 _ => None,
             });
         assert_eq!(has_failed, Some(fails), "{text}");

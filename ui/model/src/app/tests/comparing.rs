@@ -3,7 +3,7 @@
 mod generated;
 
 use apex_replica::model::comparison::{Description, Mode};
-use apex_replica::protocol::v2::extension::comparison::{Content, Show};
+use apex_replica::protocol::comparison::{Content, Show};
 use apex_replica::replica::windows::comparisons;
 
 use super::panes::{screen, visible};

@@ -203,7 +203,7 @@ fn a_tools_command_asks_only_while_there_is_unsaved_text() {
 
 #[test]
 fn the_daemon_says_whether_the_project_is_trusted_and_keys_wait_for_that() {
-    let refusal = Err(extension::unsupported());
+    let refusal = Err(ErrorMessage::misplaced());
     for (source, answer, count) in [
         ("«make»", Ok(Answer::Done), 1),
         ("«make»", refusal, 0),
@@ -215,7 +215,7 @@ fn the_daemon_says_whether_the_project_is_trusted_and_keys_wait_for_that() {
         world.uis[0].app.router.commands.has_workers = true;
         world.act(0, "key F5\nkey Home\ntype x");
         assert_eq!(world.text_in(view), word);
-        let wanted = extension::Request::RequireTrust("/t/".into());
+        let wanted = Request::Daemon(DaemonRequest::RequireTrust("/t/".into()));
         let sent = world.uis[0].requests.iter().find(|(_, it)| *it == wanted);
         let request = sent.unwrap().0;
         world.event(0, Event::Message(ServerMessage::Reply { request, answer }));

@@ -6,7 +6,7 @@ mod frames;
 mod random;
 
 use apex_replica::model::decoration::{Item, Kind, Layer, LayerId, Severity};
-use apex_replica::protocol::v2::extension::channel::ToUi;
+use apex_replica::protocol::channel::ToUi;
 use apex_replica::text::Text;
 
 use super::*;

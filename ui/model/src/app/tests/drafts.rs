@@ -7,7 +7,7 @@ mod together;
 
 use apex_replica::limits::GRACE_UI_MS;
 use apex_replica::model::decoration::{Item, Kind, Layer, LayerId};
-use apex_replica::protocol::v2::extension::channel::ToUi;
+use apex_replica::protocol::channel::ToUi;
 
 use super::*;
 use crate::app::tools::channel::Received;

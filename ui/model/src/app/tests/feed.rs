@@ -4,9 +4,8 @@ use apex_replica::limits::GRACE_UI_MS;
 use apex_replica::log::SharedRecord;
 use apex_replica::model::entry::{TermLine, TermOp, TermRun};
 use apex_replica::model::state::snapshot::Snapshot;
-use apex_replica::protocol::v2::Welcome;
-use apex_replica::protocol::v2::extension::feed::FeedRequest;
-use apex_replica::protocol::wire;
+use apex_replica::protocol::feed::FeedRequest;
+use apex_replica::protocol::{Welcome, wire};
 use apex_replica::replica::feed::{Feed, NOT_ARRIVED};
 use apex_replica::replica::terminals::append_term;
 

@@ -476,7 +476,18 @@ fn the_first_screen_is_not_shown_while_a_file_of_the_command_line_opens() {
 
 /// Delivers the messages of two UIs, except for their requests to open files, which it returns.
 fn hold_back_opens(world: &mut World) -> Vec<ClientMessage> {
-    let is_open = |message: &mut ClientMessage| matches!(message, ClientMessage::FileOpen { .. });
+    let is_open = |message: &mut ClientMessage| {
+        matches!(
+            message,
+            ClientMessage::Request(
+                _,
+                Request::File(FileRequest::Open {
+                    directory: _,
+                    path: _
+                })
+            )
+        )
+    };
     let mut held = Vec::new();
     for ui in [0, 1].repeat(20) {
         while let Some(message) = world.uis[ui].from_daemon.pop_front() {

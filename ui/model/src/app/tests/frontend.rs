@@ -51,10 +51,9 @@ impl World {
     pub(super) fn hello(&mut self, ui: usize) -> ClientMessage {
         self.uis[ui].to_daemon.clear();
         self.uis[ui].link.reset();
-        self.update(ui, Event::Connected(Features::ALL));
+        self.update(ui, Event::Connected);
         let own = &mut self.uis[ui];
-        own.requests
-            .retain(|(_, it)| *it != extension::Request::Share);
+        own.requests.retain(|(_, it)| *it != Request::Share);
         if own.shares {
             self.authority.share(own.connection);
         }
@@ -66,12 +65,14 @@ impl World {
         loop {
             match ui.next_effect() {
                 Effect::Wait { .. } => return,
-                Effect::Send(message) => ui.to_daemon.push(message),
-                Effect::Request(_, extension::Request::Active(buffer)) => {
-                    ui.activities.push(buffer);
+                Effect::Send(ClientMessage::Request(id, request)) if !ui.is_hosted(&request) => {
+                    match request {
+                        Request::Active(buffer) => ui.activities.push(buffer),
+                        Request::Feed(it) => ui.link.request(self.now, it),
+                        request => ui.requests.push((id, request)),
+                    }
                 }
-                Effect::Request(_, extension::Request::Feed(it)) => ui.link.request(self.now, it),
-                Effect::Request(id, request) => ui.requests.push((id, request)),
+                Effect::Send(message) => ui.to_daemon.push(message),
                 Effect::Job(job) => ui.jobs.push(job),
                 Effect::Spool(spool::Change::Append(frames)) => ui.spool.extend(frames),
                 Effect::Spool(spool::Change::Clear) => ui.spool.clear(),
@@ -119,6 +120,26 @@ impl World {
                 name => names.push(name.to_owned()),
             }
             names.dedup();
+        }
+    }
+}
+
+impl Ui {
+    /// Returns whether the world answers a request. The others are left to the test.
+    fn is_hosted(&self, request: &Request) -> bool {
+        use {DaemonRequest as D, FileRequest as F, ProcessRequest as P, TerminalRequest as T};
+        match request {
+            Request::File(F::Save(save)) => save.sudo.is_none(),
+            Request::File(F::Locate(..)) | Request::Daemon(D::RequireTrust(_)) => {
+                !self.app.router.commands.has_workers
+            }
+            Request::File(F::Open { .. } | F::Read { .. } | F::Reload(_))
+            | Request::Process(P::Run(_) | P::Pipe(_) | P::Kill(_))
+            | Request::Terminal(T::Open(..) | T::Resize(..))
+            | Request::Daemon(
+                D::ListSessions | D::ListTools | D::ManageTool(_) | D::ExistingFiles(_),
+            ) => true,
+            _ => false,
         }
     }
 }

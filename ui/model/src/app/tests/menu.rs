@@ -14,8 +14,8 @@ use apex_config::bundled;
 use apex_replica::model::entry::AttachmentKind;
 use apex_replica::model::records::{BUNDLED_TOOL, COMMAND, Setting, TOOL_ACTIONS, TOOL_ROLE};
 use apex_replica::model::tool::Coverage;
-use apex_replica::protocol::v2::extension::catalogue::{ListedTool, Listing, ToolState};
-use apex_replica::protocol::v2::extension::payload;
+use apex_replica::protocol::catalogue::{ListedTool, Listing, ToolState};
+use apex_replica::protocol::payload;
 
 use super::panes::{project, screen};
 use super::*;
@@ -387,7 +387,8 @@ fn the_palette_offers_a_matching_tool_of_the_catalogue() {
     world.uis[0].app.router.commands.has_workers = true;
     assert_eq!(world.find_in_palette("spelling"), [""; 0]);
     let mut requests = world.uis[0].requests.iter();
-    let asked = requests.rfind(|request| matches!(request.1, extension::Request::Catalogue(_)));
+    let asked =
+        requests.rfind(|request| matches!(request.1, Request::Daemon(DaemonRequest::Catalogue(_))));
     let tool = |name: &str, state| ListedTool {
         name: name.into(),
         version: "1".into(),
@@ -440,7 +441,7 @@ fn history_waits_until_its_file_has_been_read() {
     world.input(0, Input::action("file-history"));
     let has_asked = |world: &World| {
         let mut requests = world.uis[0].requests.iter();
-        requests.any(|request| matches!(request.1, extension::Request::Versions(_)))
+        requests.any(|request| matches!(request.1, Request::Versions(_)))
     };
     assert!(!has_asked(&world));
     world.read_on();

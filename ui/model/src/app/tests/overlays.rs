@@ -3,11 +3,11 @@
 mod colours;
 mod hover;
 
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::channel::{ToTool, ToUi};
-use apex_replica::protocol::v2::extension::overlay::{
+use apex_replica::protocol::channel::{ToTool, ToUi};
+use apex_replica::protocol::overlay::{
     self, Completion, CompletionRequest, Item, Location, Resolution, Update,
 };
+use apex_replica::protocol::request::{Request, ToolRequest};
 
 use super::*;
 use crate::app::tools::channel::Received;
@@ -65,9 +65,10 @@ impl Rig {
         sent.into_iter()
             .rev()
             .find_map(|(_, request)| match request {
-                Request::ToTool(ToTool::Overlay(_, overlay::Event::Complete(request))) => {
-                    Some(request)
-                }
+                Request::Tool(ToolRequest::Message(ToTool::Overlay(
+                    _,
+                    overlay::Event::Complete(request),
+                ))) => Some(request),
                 _ => None,
             })
     }
@@ -237,7 +238,8 @@ fn a_tool_hears_that_its_completion_was_accepted_but_not_that_it_was_dismissed()
         rig.act(key);
         let sent = &rig.world.uis[0].requests;
         let heard = sent.iter().any(|(_, request)| {
-            let Request::ToTool(message @ ToTool::Overlay(_, event)) = request else {
+            let Request::Tool(ToolRequest::Message(message @ ToTool::Overlay(_, event))) = request
+            else {
                 return false;
             };
             matches!(event, overlay::Event::Accepted { request, .. } if *request == offered.id)

@@ -1,6 +1,6 @@
 //! Tools' panels, and clicks in the gutter.
 
-use apex_replica::ids::{AttachmentId, ProposalId, Version};
+use apex_replica::ids::{AttachmentId, ProposalId};
 use apex_replica::model::entry::AttachmentKind;
 use apex_replica::model::panel::{Dock, Docking, Side};
 use apex_replica::model::proposal::{Atomicity, Proposal};
@@ -54,7 +54,7 @@ impl Tool {
     pub(super) fn show(&mut self, world: &mut World, docking: Docking<'_>, text: &str) {
         let top = world.authority.node().buffer_of(ViewId::Top).unwrap();
         let (name, text, column) = (docking.name.into(), text.into(), None);
-        let dock = Change::dock(top, Version::default(), docking);
+        let dock = Change::Dock(top, docking.into());
         self.propose(world, vec![Change::Board { name, text, column }, dock]);
         // No command has asked for the panel, so the focus waits for a pause.
         world.pass(1000);

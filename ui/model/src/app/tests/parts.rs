@@ -101,7 +101,14 @@ fn the_completer_inserts_the_common_prefix() {
     let (mut ws, view) = workspace("ma|");
     let mut completer = Completer::default();
     completer.complete_at_cursor(&mut ws).unwrap();
-    let Some(ClientMessage::FileRead { request, .. }) = ws.session.outbox.pop() else {
+    let Some(ClientMessage::Request(
+        request,
+        Request::File(FileRequest::Read {
+            directory: _,
+            path: _,
+        }),
+    )) = ws.session.outbox.pop()
+    else {
         panic!("no listing was requested")
     };
     completer.on_reply(

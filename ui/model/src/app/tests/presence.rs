@@ -1,8 +1,8 @@
 //! Other UIs' cursors and names, `Follow`, and the UI of a viewer.
 
 use apex_replica::ids::AttachmentId;
-use apex_replica::protocol::v2::extension::payload;
-use apex_replica::protocol::v2::extension::presence::PresenceRequest;
+use apex_replica::protocol::payload;
+use apex_replica::protocol::presence::PresenceRequest;
 use apex_replica::replica::presence::{Roster, UPDATE_MS};
 use apex_replica::replica::viewer::{READ_ONLY, Redactor};
 
@@ -56,11 +56,11 @@ impl Room {
                 let id = ui.app.ws.node().attachment();
                 for (request, message) in ui.requests.drain(..) {
                     match message {
-                        extension::Request::Presence(PresenceRequest::Join(_)) => {
+                        Request::Presence(PresenceRequest::Join(_)) => {
                             roster.join(id, &node.state().meta().attachments[&id].name);
                             self.subscriptions.insert(id, (ui.connection, request));
                         }
-                        extension::Request::Presence(PresenceRequest::Move(position)) => {
+                        Request::Presence(PresenceRequest::Move(position)) => {
                             roster.report(node, id, position);
                             self.report_count += 1;
                         }

@@ -1,7 +1,5 @@
 //! Several projects in one session.
 
-use apex_replica::protocol::v2::extension::shell::ShellRequest;
-
 use super::panes::{project, screen, visible};
 use super::*;
 use crate::input::key::Sequence;
@@ -13,7 +11,7 @@ impl World {
     fn find_project(&mut self, ui: usize, root: &str) {
         let mut requests = self.uis[ui].requests.iter();
         let asked =
-            requests.find(|it| matches!(it.1, extension::Request::Shell(ShellRequest::Project(_))));
+            requests.find(|it| matches!(it.1, Request::Daemon(DaemonRequest::FindProject(_))));
         let request = asked.unwrap().0;
         let answer = Ok(Answer::Lines(vec![root.into()]));
         self.send(
@@ -26,7 +24,7 @@ impl World {
     /// Answers the first UI's request for the versions of a file.
     pub(super) fn list_no_versions(&mut self) {
         let mut requests = self.uis[0].requests.iter();
-        let asked = requests.rfind(|it| matches!(it.1, extension::Request::Versions(_)));
+        let asked = requests.rfind(|it| matches!(it.1, Request::Versions(_)));
         let (request, answer) = (asked.unwrap().0, Ok(Answer::Done));
         self.send(
             self.uis[0].connection,

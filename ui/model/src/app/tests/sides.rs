@@ -2,9 +2,9 @@
 
 use apex_replica::ids::{SERVER, Shard, ViewId};
 use apex_replica::model::proposal::Change;
-use apex_replica::protocol::v2::Answer;
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::comparison::{ComparisonRequest, Content};
+use apex_replica::protocol::Answer;
+use apex_replica::protocol::comparison::{ComparisonRequest, Content};
+use apex_replica::protocol::request::{FileRequest, Request};
 use apex_replica::replica::windows::comparisons;
 
 use super::World;
@@ -14,10 +14,15 @@ impl World {
     pub(super) fn serve_comparison(&mut self, ui: usize) -> bool {
         let connection = self.uis[ui].connection;
         let is_show = |(_, it): &mut (_, Request)| {
-            matches!(it, Request::Comparison(ComparisonRequest::Show(_)))
+            matches!(
+                it,
+                Request::File(FileRequest::Comparison(ComparisonRequest::Show(_)))
+            )
         };
         let next = self.uis[ui].requests.extract_if(.., is_show).next();
-        let Some((id, Request::Comparison(ComparisonRequest::Show(mut show)))) = next else {
+        let Some((id, Request::File(FileRequest::Comparison(ComparisonRequest::Show(mut show))))) =
+            next
+        else {
             return false;
         };
         let Some(asker) = self.authority.attachment_of(connection) else {
@@ -37,7 +42,11 @@ impl World {
             authority.settle(self.now, &mut out);
             let top = authority.node().buffer_of(ViewId::Top).unwrap();
             authority.act_for(SERVER, authority.cause_of(asker, id));
-            authority.propose_as_server(self.now, vec![Change::compare(top, &comparing)], &mut out);
+            authority.propose_as_server(
+                self.now,
+                vec![Change::Compare(top, Box::new(comparing.clone()))],
+                &mut out,
+            );
             authority.act_for(SERVER, None);
         }
         authority.reply(connection, id, Ok(Answer::Done), &mut out);

@@ -4,9 +4,10 @@ use apex_replica::ids::TermId;
 use apex_replica::model::entry::{TermLine, TermOp, TermRun};
 use apex_replica::model::records::AWAITED;
 use apex_replica::model::term::{Frame, mode};
-use apex_replica::protocol::event;
-use apex_replica::protocol::v2::SessionInfo;
-use apex_replica::protocol::v2::extension::terminal::Activity;
+use apex_replica::protocol::SessionInfo;
+use apex_replica::protocol::event::{self, Topic};
+use apex_replica::protocol::request::TypedDaemonRequest;
+use apex_replica::protocol::terminal::Activity;
 use apex_replica::replica::terminals;
 use apex_replica::replica::windows;
 
@@ -50,7 +51,7 @@ impl Rig {
     }
 
     /// Replies to the UI's latest request of a kind.
-    fn reply(&mut self, to: &extension::Request, answer: Result<Answer, ErrorMessage>) {
+    fn reply(&mut self, to: &Request, answer: Result<Answer, ErrorMessage>) {
         let mut requests = self.world.uis[0].requests.iter();
         let request = requests.rfind(|(_, request)| request == to).unwrap().0;
         self.world
@@ -58,8 +59,8 @@ impl Rig {
     }
 
     fn report(&mut self, activity: Activity) {
-        let answer = adapter::encode(event::Event::Terminal(self.term, activity));
-        self.reply(&extension::Request::WatchTerminals, answer);
+        let answer = event::Event::Terminal(self.term, activity).into_answer();
+        self.reply(&Request::Subscribe(Topic::Terminals), answer);
     }
 
     fn mark(&self, ui: usize) -> Option<&'static str> {
@@ -72,8 +73,8 @@ impl Rig {
 
     /// Returns all input that a terminal was sent, with `^` for Escape.
     fn input(&self, term: TermId) -> String {
-        let text = |(_, request): &(_, extension::Request)| match request {
-            extension::Request::TerminalInput(input) if input.term == term => {
+        let text = |(_, request): &(_, Request)| match request {
+            Request::Terminal(TerminalRequest::Input(input)) if input.term == term => {
                 String::from_utf8_lossy(&input.bytes).replace('\x1b', "^")
             }
             _ => String::new(),
@@ -287,7 +288,10 @@ fn enter_restarts_a_shell_in_its_window_and_later_keys_wait_for_it() {
         buffer: new.text(),
         is_new: false,
     };
-    rig.reply(&extension::Request::RestartShell(rig.term), Ok(opened));
+    rig.reply(
+        &Request::Terminal(TerminalRequest::RestartShell(rig.term)),
+        Ok(opened),
+    );
     assert_eq!(rig.input(new), "^[A\r");
     assert_eq!(
         terminals::unseen_terms(rig.world.authority.node()),
@@ -407,7 +411,12 @@ fn a_sharing_ui_types_without_the_lead_and_reports_its_size_once() {
     rig.world.update(0, Event::Input(key("Enter")));
     assert!(!rig.world.uis[0].app.client().is_leading());
     assert_eq!(rig.input(rig.term), "\r");
-    let is_resize = |message: &ClientMessage| matches!(message, ClientMessage::TermResize { .. });
+    let is_resize = |message: &ClientMessage| {
+        matches!(
+            message,
+            ClientMessage::Request(_, Request::Terminal(TerminalRequest::Resize(_, (_, _))))
+        )
+    };
     assert!(!rig.world.sent(0).iter().any(is_resize));
 }
 
@@ -481,7 +490,7 @@ fn enter_never_repeats_a_command() {
         rig.world.status(0),
         "the program has exited; choose “Close” (Ctrl-K c)"
     );
-    let restart = extension::Request::RestartShell(rig.term);
+    let restart = Request::Terminal(TerminalRequest::RestartShell(rig.term));
     assert!(
         rig.world.uis[0]
             .requests
@@ -502,7 +511,9 @@ fn the_session_picker_offers_a_new_session_after_its_matches() {
         let mut world = World::new(80, 24);
         world.update(0, Event::Input(key("Alt-S")));
         let request = world.sent(0).into_iter().find_map(|message| match message {
-            ClientMessage::Query { request, .. } => Some(request),
+            ClientMessage::Request(request, Request::Daemon(DaemonRequest::ListSessions)) => {
+                Some(request)
+            }
             _ => None,
         });
         let main = world.authority.info();
@@ -510,7 +521,10 @@ fn the_session_picker_offers_a_new_session_after_its_matches() {
             label: "work".into(),
             ..main.clone()
         };
-        let (request, answer) = (request.unwrap(), Ok(Answer::Sessions(vec![main, work])));
+        let (request, answer) = (
+            request.unwrap(),
+            TypedDaemonRequest::list_sessions().encode(&vec![main, work]),
+        );
         world.event(0, Event::Message(ServerMessage::Reply { request, answer }));
         world.act(0, &format!("{script}\nkey Enter"));
         assert_eq!(
@@ -680,7 +694,10 @@ fn the_key_starts_another_shell_after_an_exit() {
         buffer: new.text(),
         is_new: false,
     };
-    rig.reply(&extension::Request::RestartShell(rig.term), Ok(opened));
+    rig.reply(
+        &Request::Terminal(TerminalRequest::RestartShell(rig.term)),
+        Ok(opened),
+    );
     assert_eq!(rig.input(new), "b");
     assert_eq!(rig.panel(), Some(rig.window));
 }

@@ -73,7 +73,7 @@ fn enter_chooses_without_a_flash_and_keeps_the_theme() {
         Some("dracula")
     );
     let kept = &world.uis[0].requests.last().unwrap().1;
-    assert_eq!(*kept, extension::Request::KeepTheme("dracula".into()));
+    assert_eq!(*kept, settings::request(None, "theme", "dracula"));
     assert_eq!(world.text_of("/t/f").unwrap(), "visible");
 }
 

@@ -17,9 +17,10 @@ use apex_replica::model::entry::AttachmentKind;
 use apex_replica::model::keymap::{Binding, Keymap, Scope};
 use apex_replica::model::proposal::{Atomicity, Proposal};
 use apex_replica::model::records::{COMMAND, Setting, TOOL_KEYMAP, TOOL_KEYS, WIN_INPUT, WinInput};
-use apex_replica::protocol::v2::extension::call::{Origin, SelectionList, Step};
-use apex_replica::protocol::v2::extension::channel::{ToTool, ToUi};
-use apex_replica::protocol::v2::extension::overlay::{Completion, Event as Overlay, Update};
+use apex_replica::protocol::call::{Origin, SelectionList, Step};
+use apex_replica::protocol::channel::{ToTool, ToUi};
+use apex_replica::protocol::overlay::{Completion, Event as Overlay, Update};
+use apex_replica::protocol::request::ToolRequest;
 use apex_replica::replica::windows;
 use apex_replica::selection::{Selection, Selections};
 
@@ -110,7 +111,7 @@ impl Rig {
     fn origin(&self) -> Origin {
         let mut requests = self.world.uis[0].requests.iter().rev();
         let origin = requests.find_map(|(_, request)| match request {
-            extension::Request::ToTool(ToTool::Origin(_, origin)) => Some(origin.clone()),
+            Request::Tool(ToolRequest::Message(ToTool::Origin(_, origin))) => Some(origin.clone()),
             _ => None,
         });
         origin.unwrap()
@@ -342,7 +343,9 @@ fn the_completion_menu_keeps_the_keys_that_accept() {
     rig.keys("f");
     let mut requests = rig.world.uis[0].requests.iter();
     let request = requests.find_map(|(_, request)| match request {
-        extension::Request::ToTool(ToTool::Overlay(_, Overlay::Complete(it))) => Some(it.id),
+        Request::Tool(ToolRequest::Message(ToTool::Overlay(_, Overlay::Complete(it)))) => {
+            Some(it.id)
+        }
         _ => None,
     });
     let item = Completion {
@@ -516,7 +519,7 @@ fn a_prompt_gets_the_keys_and_those_after_its_answer_wait_again() {
     assert_eq!(rig.send(ToUi::Overlay(rig.tool, prompt)), "|");
     let answer = ToTool::Overlay(rig.tool, Overlay::Submitted(1, "a".into()));
     let last = &rig.world.uis[0].requests.last().unwrap().1;
-    assert_eq!(*last, extension::Request::ToTool(answer));
+    assert_eq!(*last, Request::Tool(ToolRequest::Message(answer)));
     rig.step(None, Step::Action("newline".into()));
     assert_eq!(rig.finish(), "\nx|");
 }

@@ -4,10 +4,11 @@ use apex_replica::model::records::{
     PathDigest, Question, TOOL_STANDING, TOOLS_UNLISTED, TRUST_QUESTION,
 };
 use apex_replica::model::tool::{Launch, Standing};
-use apex_replica::protocol::v2::extension::channel::ToUi;
-use apex_replica::protocol::v2::extension::overlay::{Obstacle, Update};
-use apex_replica::protocol::v2::extension::trust::Action;
-use apex_replica::protocol::v2::{Query, ToolInfo};
+use apex_replica::protocol::channel::ToUi;
+use apex_replica::protocol::overlay::{Obstacle, Update};
+use apex_replica::protocol::request::{ToolRequest, TypedDaemonRequest};
+use apex_replica::protocol::trust::Action;
+use apex_replica::protocol::{RunState, ToolInfo};
 
 use super::*;
 use crate::app::tools::channel::Received;
@@ -87,9 +88,9 @@ impl Rig {
     fn decision(&mut self) -> Option<Action> {
         let mut sent = std::mem::take(&mut self.world.uis[0].requests).into_iter();
         let (id, action) = sent.find_map(|(id, request)| match request {
-            extension::Request::SetTrust {
+            Request::Daemon(DaemonRequest::SetTrust {
                 action, directory, ..
-            } if directory == "/t" => Some((id, action)),
+            }) if directory == "/t" => Some((id, action)),
             _ => None,
         })?;
         self.reply(id, Answer::Done);
@@ -143,10 +144,9 @@ fn a_question_about_files_names_the_tool_and_its_answer_trusts_no_code() {
     assert!(rig.shows("Allow this tool to change files?") && rig.shows("Alt-Shift-Y yes"));
     assert!(rig.shows("/project  tree wants to change files") && !rig.shows("code"));
     rig.act(YES);
-    let expected =
-        extension::Request::set_trust(Some("tree".into()), Action::Trust, root, true).request;
+    let expected = DaemonRequest::set_trust(Some("tree".into()), Action::Trust, root, true).request;
     let (id, sent) = rig.world.uis[0].requests.pop().unwrap();
-    assert_eq!(sent, expected);
+    assert_eq!(sent, expected.into());
     rig.reply(id, Answer::Done);
     assert_eq!(rig.executed(), ["Def", "Def"]);
 }
@@ -353,7 +353,7 @@ fn without_a_formatter_format_asks_for_trust_and_then_gives_both_reasons() {
 fn the_daemon_learns_for_which_tool_a_key_waits() {
     let mut rig = Rig::new(&[]);
     rig.act("key F12");
-    let awaited = extension::Request::AwaitTool("lsp".into());
+    let awaited = Request::Tool(ToolRequest::Await("lsp".into()));
     let sent = &rig.world.uis[0].requests;
     assert!(sent.iter().any(|(_, request)| *request == awaited));
 }
@@ -361,27 +361,29 @@ fn the_daemon_learns_for_which_tool_a_key_waits() {
 #[test]
 fn a_command_of_a_tool_that_is_not_running_says_why_and_avoids_the_shell() {
     for (state, expected) in [
-        ("compiling", "lsp is being compiled"),
-        ("waiting", "lsp needs permission; run Grants"),
-        ("denied", "lsp is denied; run Grant lsp"),
-        ("failed", "lsp has crashed; run `apex tool reload lsp`"),
-        ("", "lsp is not installed"),
+        (Some(RunState::Compiling), "lsp is being compiled"),
+        (Some(RunState::Waiting), "lsp needs permission; run Grants"),
+        (Some(RunState::Denied), "lsp is denied; run Grant lsp"),
+        (
+            Some(RunState::Failed),
+            "lsp has crashed; run `apex tool reload lsp`",
+        ),
+        (None, "lsp is not installed"),
     ] {
         for input in [key("F12"), Input::command("Def")] {
             let mut rig = Rig::new(&[]);
             rig.world.update(0, Event::Input(input));
             let mut sent = rig.world.sent(0).into_iter();
             let inquiry = sent.find_map(|message| match message {
-                ClientMessage::Query {
-                    request,
-                    query: Query::Tools,
-                    ..
-                } => Some(request),
+                ClientMessage::Request(request, Request::Daemon(DaemonRequest::ListTools)) => {
+                    Some(request)
+                }
                 _ => None,
             });
-            let tool = (!state.is_empty()).then(|| ToolInfo {
+            let tool = state.map(|state| ToolInfo {
+                roles: Vec::new(),
                 name: "lsp".into(),
-                state: state.into(),
+                state,
                 id: String::new(),
                 path: String::new(),
                 sha256: String::new(),
@@ -392,8 +394,13 @@ fn a_command_of_a_tool_that_is_not_running_says_why_and_avoids_the_shell() {
                 memory_len: 0,
                 attachments: Vec::new(),
             });
-            rig.reply(inquiry.unwrap(), Answer::Tools(Vec::from_iter(tool)));
-            assert!(rig.shows(expected), "{state}");
+            rig.reply(
+                inquiry.unwrap(),
+                TypedDaemonRequest::list_tools()
+                    .encode(&Vec::from_iter(tool))
+                    .unwrap(),
+            );
+            assert!(rig.shows(expected), "{state:?}");
             assert_eq!(rig.act("key Esc\ntype x"), "x|");
             assert_eq!(rig.world.ran, []);
         }

@@ -1,9 +1,10 @@
 //! This UI's subscription to the channel that connects it to tools.
 
 use apex_replica::ids::RequestId;
-use apex_replica::protocol::features::Feature;
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::channel::{ToTool, ToUi};
+use apex_replica::protocol::ClientMessage;
+use apex_replica::protocol::channel::{ToTool, ToUi};
+use apex_replica::protocol::event::Topic;
+use apex_replica::protocol::request::{Request, ToolRequest};
 use apex_replica::replica::client::ClientEvent;
 
 use crate::app::connection::Connection;
@@ -35,9 +36,10 @@ impl Channel {
     ) -> Option<Received> {
         if let (ClientEvent::Welcome, Connection::Up, Some(asked)) =
             (event, connection, &self.subscription)
-            && session.client.daemon_features().has(Feature::Causes)
         {
-            session.extensions.push((asked.id, Request::OpenChannel));
+            session
+                .requests
+                .push((asked.id, Request::Subscribe(Topic::ToolChannel)));
             return Some(Received::Refresh);
         }
         match event {
@@ -51,7 +53,7 @@ impl Channel {
             },
             _ => return None,
         }
-        self.subscription = Some(session.ask_typed(Request::open_channel()));
+        self.subscription = Some(session.ask_typed(Topic::tool_channel()));
         Some(Received::Reset)
     }
 }
@@ -59,17 +61,21 @@ impl Channel {
 /// Sends a message after the edits made so far. Does nothing while offline.
 pub(crate) fn send(session: &mut Session, message: ToTool) {
     if !session.is_offline() {
-        session.tell(Request::ToTool(message));
+        session.tell(Request::Tool(ToolRequest::Message(message)));
     }
 }
 
 /// Sends a message before the entries and requests that have not left yet.
 pub(crate) fn send_ahead(ws: &mut Workspace, message: ToTool) {
     // The daemon ignores the messages of a UI that has not subscribed.
-    let is_subscription =
-        |(_, request): &mut (RequestId, Request)| *request == Request::OpenChannel;
-    let earlier = ws.session.extensions.extract_if(.., is_subscription);
-    let requests = earlier.chain([(RequestId::default(), Request::ToTool(message))]);
+    let is_subscription = |(_, request): &mut (RequestId, Request)| {
+        *request == Request::Subscribe(Topic::ToolChannel)
+    };
+    let earlier = ws.session.requests.extract_if(.., is_subscription);
+    let requests = earlier.chain([(
+        RequestId::default(),
+        Request::Tool(ToolRequest::Message(message)),
+    )]);
     ws.effects
-        .extend(requests.map(|(id, request)| Effect::Request(id, request)));
+        .extend(requests.map(|(id, request)| Effect::Send(ClientMessage::Request(id, request))));
 }

@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, VecDeque};
 
 use apex_replica::ids::{AttachmentId, BufferId};
 use apex_replica::model::records;
-use apex_replica::protocol::v2::extension::highlight::{CodeBlock, Source, StyledSpan};
-use apex_replica::protocol::v2::extension::overlay::Event;
+use apex_replica::protocol::highlight::{CodeBlock, Source, StyledSpan};
+use apex_replica::protocol::overlay::Event;
 use apex_replica::settings::BufferSettings;
 use apex_replica::text::Span;
 

@@ -9,7 +9,7 @@ use apex_replica::model::records::{
     ACCESS_QUESTION, FILES_QUESTION, FilesQuestion, GRANT_DETAILS, Question, TRUST_QUESTION,
 };
 use apex_replica::model::reserved::GRANTS_WINDOW;
-use apex_replica::protocol::v2::wording::is_optional_permission;
+use apex_replica::protocol::wording::is_optional_permission;
 use apex_replica::replica::node::NodeError;
 use apex_replica::replica::rewriting;
 use apex_replica::replica::windows::{self, Placement};

@@ -5,7 +5,7 @@
 
 use apex_replica::ids::ViewId;
 use apex_replica::model::panel;
-use apex_replica::protocol::v2::extension::call::SELECTION_COUNT_MAX;
+use apex_replica::protocol::call::SELECTION_COUNT_MAX;
 
 use crate::app::failure::{Result, miss};
 use crate::app::workspace::Workspace;

@@ -2,7 +2,7 @@
 
 use apex_replica::ids::{AttachmentId, ViewId};
 use apex_replica::model::tool::ToolRole;
-use apex_replica::protocol::v2::extension::channel::StatusSegment;
+use apex_replica::protocol::channel::StatusSegment;
 use apex_replica::settings::roles::{self, Site};
 use unicode_width::UnicodeWidthStr as _;
 

@@ -2,7 +2,7 @@
 
 use apex_replica::ids::{BufferId, ViewId};
 use apex_replica::model::decoration::{VIEWPORT_COUNT_MAX, Viewport};
-use apex_replica::protocol::v2::extension::channel::ToTool;
+use apex_replica::protocol::channel::ToTool;
 
 use super::channel;
 use crate::app::windows::sides::Sides;

@@ -12,7 +12,7 @@ use apex_replica::ids::{ProcessId, TermId, Version, ViewId, WindowId};
 use apex_replica::model::buffer::{Buffer, is_errors_name, is_recovered_name};
 use apex_replica::model::entry::MetaOp;
 use apex_replica::model::panel::Side;
-use apex_replica::protocol::v2::wording::{self, advice};
+use apex_replica::protocol::wording::{self, advice};
 use apex_replica::replica::sharing;
 use apex_replica::sort::Gather;
 use apex_replica::text::Span;
@@ -136,7 +136,7 @@ impl Panel {
             let is_addressed =
                 is_requested || writer.map_or(is_default, |it| it != Writer::Foreign);
             if is_wanted || is_addressed && (has_news || is_new && !is_errors_name(buffer.name())) {
-                news.push((window, Some(output.unseen).filter(|_| !is_wanted)));
+                news.push((window, (!is_wanted).then_some(output.unseen)));
             }
             output.is_result &= self.command == Progress::Running && !is_shown;
             if is_shown || was_shown {

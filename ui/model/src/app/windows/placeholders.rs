@@ -6,8 +6,8 @@ use apex_commands::exec::is_being_read;
 use apex_replica::ids::{BufferId, Shard, ViewId};
 use apex_replica::model::buffer::View;
 use apex_replica::model::entry::BufferKind;
-use apex_replica::protocol::v2::ServerMessage;
-use apex_replica::protocol::v2::extension::feed::DELIVERY;
+use apex_replica::protocol::ServerMessage;
+use apex_replica::protocol::feed::DELIVERY;
 use apex_replica::text::Span;
 
 use crate::app::workspace::Workspace;

@@ -8,7 +8,7 @@ use apex_replica::model::entry::BufferKind;
 use apex_replica::model::place::Place;
 use apex_replica::model::records::RECENT_PATHS;
 use apex_replica::model::state::Bookmark;
-use apex_replica::protocol::v2::extension::overlay::{Item, Location};
+use apex_replica::protocol::overlay::{Item, Location};
 use apex_replica::replica::private::is_private_name;
 use apex_replica::sort::Sort;
 

@@ -37,7 +37,7 @@ impl<'a> Sides<'a> {
     pub(crate) fn require(ws: &'a mut Workspace) -> Result<Self> {
         ws.follow_decorations();
         match Self::of(ws) {
-            None => miss("no comparison is shown; run Compare to open one"),
+            None => miss("no comparison is shown; choose `Compare` to open one"),
             Some(sides) if sides.open.is_loading => miss("the texts are still loading; try again"),
             Some(sides) => Ok(sides),
         }

@@ -2,8 +2,8 @@
 //! running, their notifications, and who typed in them last.
 
 use apex_replica::ids::{AttachmentId, TermId};
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::terminal::Activity;
+use apex_replica::protocol::event::Topic;
+use apex_replica::protocol::terminal::Activity;
 use apex_replica::replica::client::ClientEvent;
 use apex_replica::small_map::SmallMap;
 
@@ -34,7 +34,7 @@ impl Activities {
         self.typists.retain(|id, _| state.term(*id).is_some());
         self.notifications.retain(|id, _| state.term(*id).is_some());
         if self.subscription.is_none() && !session.is_offline() && state.terms().next().is_some() {
-            self.subscription = Some(session.ask_typed(Request::watch_terminals()));
+            self.subscription = Some(session.ask_typed(Topic::terminals()));
         }
     }
 

@@ -7,14 +7,15 @@ mod direct;
 use apex_replica::ids::{Millis, RequestId, TermId};
 use apex_replica::limits;
 use apex_replica::model::term::Term;
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::terminal::Input;
-use apex_replica::protocol::v2::{Answer, ClientMessage, ErrorCode, ErrorMessage, Query};
+use apex_replica::protocol::request::{Request, TerminalRequest};
+use apex_replica::protocol::terminal::Input;
+use apex_replica::protocol::{Answer, ErrorCode, ErrorMessage};
 use apex_replica::replica::client::Client;
 use apex_replica::small_map::SmallMap;
 use apex_replica::stored::terminal::Position;
 
 use self::direct::DirectInput;
+use crate::shutdown::UnsentKeys;
 
 /// How long after a key the daemon is asked to confirm it. A reply to each would delay the echo.
 const CONFIRM_MS: u64 = 250;
@@ -23,25 +24,14 @@ const BATCH_LEN: usize = 1024;
 /// The most unconfirmed bytes for one terminal.
 const UNCONFIRMED_LEN_MAX: usize = 64 << 20;
 
-/// How input travels.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) enum Transport {
-    /// The daemon is too old to recognize repeated input.
-    Plain,
-    #[default]
-    Numbered,
-}
-
-/// The queues that input is sent to.
+/// The queue that input is sent to.
 pub(crate) struct Outgoing<'a> {
     pub(crate) client: &'a mut Client,
-    pub(crate) messages: &'a mut Vec<ClientMessage>,
-    pub(crate) extensions: &'a mut Vec<(RequestId, Request)>,
+    pub(crate) requests: &'a mut Vec<(RequestId, Request)>,
 }
 
 #[derive(Debug, Default)]
 pub(crate) struct Delivery {
-    pub(crate) transport: Transport,
     pub(crate) direct: DirectInput,
     streams: SmallMap<TermId, Stream>,
     /// The terminals that take no input, and why.
@@ -113,6 +103,32 @@ impl Delivery {
         stream.unconfirmed.extend(bytes);
     }
 
+    /// Returns the input that is not confirmed, for another UI to [`Self::adopt`].
+    pub(crate) fn unsent(&self) -> Vec<UnsentKeys> {
+        let streams = self
+            .streams
+            .iter()
+            .filter(|(_, it)| !it.unconfirmed.is_empty());
+        let keys = streams.map(|(&term, stream)| UnsentKeys {
+            term,
+            start: stream.start,
+            bytes: stream.unconfirmed.clone(),
+        });
+        keys.collect()
+    }
+
+    /// Continues another UI's stream, so that the daemon skips what it has of it.
+    pub(crate) fn adopt(&mut self, client: &mut Client, keys: UnsentKeys) {
+        let stream = Stream {
+            request: client.next_request(),
+            start: keys.start,
+            unconfirmed: keys.bytes,
+            sent_len: 0,
+            awaited_len: None,
+        };
+        self.streams.insert(keys.term, stream);
+    }
+
     /// Sends queued input, and asks for confirmation when that is due.
     pub(crate) fn flush(&mut self, out: &mut Outgoing<'_>, now: Millis) {
         let node = match out.client.node() {
@@ -126,12 +142,12 @@ impl Delivery {
         for (term, stream) in self.streams.iter_mut() {
             while stream.sent_len < stream.unconfirmed.len() {
                 stream.take_back(out);
-                stream.send(*term, self.transport, out);
+                stream.send(*term, out);
             }
             if stream.sent_len > 0 && stream.awaited_len.is_none() {
                 if is_due {
                     stream.awaited_len = Some(stream.sent_len);
-                    stream.send(*term, self.transport, out);
+                    stream.send(*term, out);
                 } else {
                     self.confirm_at.get_or_insert(now.after(CONFIRM_MS));
                 }
@@ -162,14 +178,9 @@ impl Delivery {
     pub(crate) fn on_disconnect(&mut self) {
         self.direct.on_disconnect();
         self.confirm_at = None;
-        for (term, mut stream) in std::mem::take(&mut self.streams) {
-            if self.transport == Transport::Plain && stream.sent_len > 0 {
-                self.stop(term, "the connection dropped");
-            } else {
-                stream.sent_len = 0;
-                stream.awaited_len = None;
-                self.streams.insert(term, stream);
-            }
+        for (_, stream) in self.streams.iter_mut() {
+            stream.sent_len = 0;
+            stream.awaited_len = None;
         }
     }
 }
@@ -177,47 +188,32 @@ impl Delivery {
 impl Stream {
     /// Takes back short input that has not left yet, so that a burst of keys needs few requests.
     fn take_back(&mut self, out: &mut Outgoing<'_>) {
-        if let Some((request, Request::TerminalInput(input))) = out.extensions.last()
+        if let Some((request, Request::Terminal(TerminalRequest::Input(input)))) =
+            out.requests.last()
             && *request == self.request
             && (1..BATCH_LEN).contains(&input.bytes.len())
         {
             self.sent_len -= input.bytes.len();
-            out.extensions.pop();
+            out.requests.pop();
         }
     }
 
     /// Sends the next piece of input or, if there is none, a request for confirmation.
-    fn send(&mut self, term: TermId, transport: Transport, out: &mut Outgoing<'_>) {
+    fn send(&mut self, term: TermId, out: &mut Outgoing<'_>) {
         let unsent = &self.unconfirmed[self.sent_len..];
         let piece = &unsent[..unsent.len().min(limits::PIECE_LEN_MAX)];
-        let request = self.request;
-        let bytes = piece.to_vec().into();
-        let wants_reply = piece.is_empty();
-        if transport == Transport::Numbered {
-            let offset = self.start.offset + self.sent_len as u64;
-            let position = Some(Position {
+        let offset = self.start.offset + self.sent_len as u64;
+        let input = Input {
+            term,
+            position: Some(Position {
                 offset,
                 ..self.start
-            });
-            let input = Input {
-                term,
-                position,
-                bytes,
-                wants_reply,
-            };
-            out.extensions
-                .push((request, Request::TerminalInput(input)));
-        } else if wants_reply {
-            // Any reply proves that earlier messages have arrived.
-            let query = Query::Files(Vec::new());
-            out.messages.push(ClientMessage::Query {
-                request,
-                session: None,
-                query,
-            });
-        } else {
-            out.messages.push(ClientMessage::TermInput { term, bytes });
-        }
+            }),
+            bytes: piece.to_vec().into(),
+            wants_reply: piece.is_empty(),
+        };
+        out.requests
+            .push((self.request, TerminalRequest::Input(input).into()));
         self.sent_len += piece.len();
     }
 

@@ -1,9 +1,8 @@
 //! The session's other UIs, as the daemon last listed them.
 
 use apex_replica::ids::{AttachmentId, WindowId};
-use apex_replica::protocol::features::Feature;
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::presence::{Participant, Position, PresenceRequest};
+use apex_replica::protocol::presence::{Participant, Position, PresenceRequest};
+use apex_replica::protocol::request::Request;
 use apex_replica::replica::client::ClientEvent;
 use apex_replica::replica::node::Node;
 
@@ -26,11 +25,9 @@ impl Peers {
     /// Keeps the subscription alive. Returns the name of the followed UI if that has just left.
     pub(crate) fn receive(&mut self, session: &mut Session, event: &ClientEvent) -> Option<String> {
         match event {
-            ClientEvent::Welcome | ClientEvent::Resumed
-                if session.client.daemon_features().has(Feature::Presence) =>
-            {
+            ClientEvent::Welcome | ClientEvent::Resumed => {
                 let name = self.name.clone();
-                let join = PresenceRequest::join(name).map(Request::Presence);
+                let join = PresenceRequest::join(name);
                 self.subscription = Some(session.ask_typed(join));
                 self.reported = Position::default();
                 None

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use apex_replica::ids::{ColumnId, Seq, WindowId};
 use apex_replica::model::proposal::Change;
 use apex_replica::model::state::Bookmark;
-use apex_replica::protocol::v2::ServerMessage;
+use apex_replica::protocol::ServerMessage;
 
 use crate::layout::Size;
 use crate::layout::share::Content;

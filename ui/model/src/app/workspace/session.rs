@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 use apex_replica::ids::{AttachmentId, BufferId, Millis, RequestId, SERVER, Shard, TermId};
 use apex_replica::model::entry::MetaOp;
 use apex_replica::model::records::{RETURNED_AS, SUCCESSOR};
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::typed::{AnswerCodec, Payload, Typed};
-use apex_replica::protocol::v2::{Answer, ClientMessage, Hello, Query, Takeover};
+use apex_replica::protocol::request::{Request, TerminalRequest};
+use apex_replica::protocol::typed::{AnswerCodec, Payload, Typed};
+use apex_replica::protocol::{Answer, Asking, ClientMessage, Hello, Takeover};
 use apex_replica::replica::client::Client;
 use apex_replica::replica::node::Node;
 use apex_replica::replica::sharing;
@@ -40,7 +40,7 @@ pub(crate) struct Session {
     pub(crate) client: Client,
     pub(crate) outbox: Vec<ClientMessage>,
     /// Sent after the outbox.
-    pub(crate) extensions: Vec<(RequestId, Request)>,
+    pub(crate) requests: Vec<(RequestId, Request)>,
     /// Requests whose reply matters only if it is an error, which is then shown.
     pub(crate) checked: BTreeSet<RequestId>,
     /// The latest of those whose success is shown too, with its message.
@@ -64,7 +64,7 @@ impl Session {
             client: Client::new(hello),
             progress: Progress::default(),
             outbox: Vec::new(),
-            extensions: Vec::new(),
+            requests: Vec::new(),
             delivery: Delivery::default(),
             checked: BTreeSet::new(),
             confirmation: None,
@@ -179,45 +179,35 @@ impl Session {
         }
     }
 
-    pub(crate) fn request(
-        &mut self,
-        message: impl FnOnce(RequestId) -> ClientMessage,
-    ) -> RequestId {
+    /// Queues a request in the outbox, so that later messages follow it.
+    pub(crate) fn request(&mut self, message: impl Asking) -> RequestId {
         let id = self.client.next_request();
-        self.send(message(id));
+        self.send(message.into_message(id));
         id
     }
 
     /// Asks the daemon to append an op to the metalog.
     pub(crate) fn change_meta(&mut self, op: MetaOp) -> RequestId {
-        self.request(|request| ClientMessage::MetaRequest { request, op })
+        self.request(op)
     }
 
-    pub(crate) fn query(&mut self, query: Query) -> RequestId {
-        self.request(|request| ClientMessage::Query {
-            request,
-            session: None,
-            query,
-        })
-    }
-
-    /// Queues an extension request, and returns the id of its replies.
-    pub(crate) fn ask(&mut self, request: Request) -> RequestId {
+    /// Queues a request behind the outbox, and returns the id of its replies.
+    pub(crate) fn ask(&mut self, request: impl Into<Request>) -> RequestId {
         let id = self.client.next_request();
-        self.extensions.push((id, request));
+        self.requests.push((id, request.into()));
         id
     }
 
-    pub(crate) fn ask_typed<T>(&mut self, typed: Typed<Request, T>) -> Asked<T> {
+    pub(crate) fn ask_typed<T>(&mut self, typed: Typed<impl Into<Request>, T>) -> Asked<T> {
         Asked {
             id: self.ask(typed.request),
             codec: typed.codec,
         }
     }
 
-    /// Queues an extension request that has no reply.
-    pub(crate) fn tell(&mut self, request: Request) {
-        self.extensions.push((RequestId::default(), request));
+    /// Queues a request that has no reply.
+    pub(crate) fn tell(&mut self, request: impl Into<Request>) {
+        self.requests.push((RequestId::default(), request.into()));
     }
 
     /// Sends input to a terminal, now or after the next reconnect.
@@ -229,27 +219,19 @@ impl Session {
     pub(crate) fn deliver_input(&mut self, now: Millis) {
         let mut out = Outgoing {
             client: &mut self.client,
-            messages: &mut self.outbox,
-            extensions: &mut self.extensions,
+            requests: &mut self.requests,
         };
         self.delivery.flush(&mut out, now);
     }
 
-    /// Takes the numbered terminal input that nothing else has to precede.
-    pub(crate) fn take_numbered_input(&mut self) -> Vec<(RequestId, Request)> {
-        let input = self.extensions.iter().take_while(|(_, request)| {
-            self.outbox.is_empty() && matches!(request, Request::TerminalInput(_))
+    /// Takes the terminal input that nothing else has to precede.
+    pub(crate) fn take_terminal_input(&mut self) -> Vec<(RequestId, Request)> {
+        let input = self.requests.iter().take_while(|(_, request)| {
+            self.outbox.is_empty()
+                && matches!(request, Request::Terminal(TerminalRequest::Input(_)))
         });
         let count = input.count();
-        self.extensions.drain(..count).collect()
-    }
-
-    /// Takes the terminal input at the front of the outbox.
-    pub(crate) fn take_terminal_input(&mut self) -> Vec<ClientMessage> {
-        let is_input =
-            |message: &&ClientMessage| matches!(message, ClientMessage::TermInput { .. });
-        let count = self.outbox.iter().take_while(is_input).count();
-        self.outbox.drain(..count).collect()
+        self.requests.drain(..count).collect()
     }
 
     pub(crate) fn leader_of(&self, buffer: BufferId) -> AttachmentId {

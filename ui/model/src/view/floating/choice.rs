@@ -1,6 +1,6 @@
 //! A tool's question above its choices. Nothing is cut off: a long one scrolls.
 
-use apex_replica::protocol::v2::extension::channel::ToolQuestion;
+use apex_replica::protocol::channel::ToolQuestion;
 
 use super::cursor::wrap_plain;
 use super::{cells, frame, inside, line, row_role, write};

@@ -1,6 +1,6 @@
 //! Boxes next to the cursor: popups, the completion menu and its documentation.
 
-use apex_replica::protocol::v2::extension::highlight::StyledSpan;
+use apex_replica::protocol::highlight::StyledSpan;
 use apex_replica::text::Span;
 use unicode_segmentation::UnicodeSegmentation as _;
 

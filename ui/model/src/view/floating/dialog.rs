@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use apex_replica::protocol::v2::extension::highlight::StyledSpan;
-use apex_replica::protocol::v2::extension::overlay::Location;
+use apex_replica::protocol::highlight::StyledSpan;
+use apex_replica::protocol::overlay::Location;
 
 use super::field::FieldView;
 use super::{

@@ -2,7 +2,7 @@
 
 use alloc::format;
 
-use apex_replica::protocol::v2::ErrorCode;
+use apex_replica::protocol::ErrorCode;
 
 use crate::exec::error::{Error, Result};
 

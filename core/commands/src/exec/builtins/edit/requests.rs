@@ -8,8 +8,10 @@ use core::mem::discriminant;
 
 use apex_replica::ids::{Shard, ViewId, WindowId};
 use apex_replica::model::entry::BufferOp;
+use apex_replica::model::entry::SaveCause;
 use apex_replica::model::proposal::Change;
-use apex_replica::protocol::v2::{Answer, ClientMessage};
+use apex_replica::protocol::Answer;
+use apex_replica::protocol::request::{FileRequest, Save};
 use apex_replica::replica::undo::Direction;
 use apex_replica::replica::windows::Placement;
 use apex_replica::text::Span;
@@ -78,7 +80,7 @@ fn serve(
 fn check_discardable(script: &Script, file: usize) -> Result {
     let file = &script.files[file];
     if file.is_modified && !file.is_warned {
-        let message = format!("{} has new changes; Put it first", file.name);
+        let message = format!("{} has new changes; save it first", file.name);
         return Err(Error::logged(message));
     }
     Ok(())
@@ -151,14 +153,11 @@ fn write(cx: &mut Context<'_>, script: &Script, index: usize, at: Span, name: &s
     }
     let (buffer, version) = (staged.buffer, staged.base);
     let epoch = cx.env.node().log().epoch(Shard::Buffer(buffer));
-    cx.request(|request| ClientMessage::FileWrite {
-        request,
-        buffer,
-        version,
-        epoch,
-        at,
-        path,
-    })
+    cx.request(FileRequest::Save(Save {
+        path: Some(path),
+        part: Some(at),
+        ..Save::new(buffer, version, epoch, SaveCause::Put)
+    }))
 }
 
 fn rename(cx: &mut Context<'_>, script: &mut Script, file: usize, name: &str) -> Result {

@@ -12,7 +12,7 @@ use apex_replica::model::entry::BufferKind;
 use apex_replica::model::layout::Layout;
 use apex_replica::model::state::State;
 use apex_replica::model::{labels, records};
-use apex_replica::protocol::v2::PipeInput;
+use apex_replica::protocol::PipeInput;
 use apex_replica::replica::anchor::Revision;
 use apex_replica::replica::node::Node;
 use apex_replica::text::Span;

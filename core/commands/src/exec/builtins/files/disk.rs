@@ -7,8 +7,8 @@ use alloc::vec::Vec;
 use apex_replica::ids::{BufferId, ViewId};
 use apex_replica::model::comparison::{Description, Mode};
 use apex_replica::model::entry::SaveCause;
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::comparison::{ComparisonRequest, Content, Show};
+use apex_replica::protocol::comparison::{ComparisonRequest, Content, Show};
+use apex_replica::protocol::request::{FileRequest, Request};
 
 use crate::exec::builtins::comparisons;
 use crate::exec::context::{Context, Purpose};
@@ -50,9 +50,11 @@ pub(super) fn show_conflict(cx: &mut Context<'_>, buffer: BufferId, cause: SaveC
         show.mode = Mode::Focus;
     }
     cx.task().moves_focus = show.mode == Mode::Focus;
-    let request = Request::Comparison(ComparisonRequest::Show(show.into()));
+    let request = Request::File(FileRequest::Comparison(ComparisonRequest::Show(
+        show.into(),
+    )));
     // An error, as for a file that is too large, would replace the message that nothing was saved.
-    cx.ask_extension(Purpose::Query, request, |_, _| Ok(()))
+    cx.ask(Purpose::Query, request, |_, _| Ok(()))
 }
 
 /// Closes the comparison, which a save or a reload has outdated. Returns to the file's own window

@@ -20,7 +20,7 @@ pub(crate) fn exit(cx: &mut Context<'_>, call: &Call) -> Result {
     if is_repeated || cx.env.is_offline() || !kinds().any(Kind::saves) {
         return cx.in_ui(view, UiCommand::Exit);
     }
-    cx.status("exiting after the save; Exit again to quit without waiting");
+    cx.status("exiting after the save; `Exit` again to leave without waiting");
     let earlier = saved_versions(cx);
     cx.after_saves(move |cx| match cx.task().report.error.take() {
         Some(error) => Err(Error::alert(format!("not exiting: {}", error.message))),

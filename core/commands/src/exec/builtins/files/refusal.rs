@@ -8,9 +8,9 @@ use apex_replica::ids::ViewId;
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::SaveCause;
 use apex_replica::model::records::LATEST_MERGE;
-use apex_replica::protocol::v2::ErrorCode;
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::versions::VersionRequest;
+use apex_replica::protocol::ErrorCode;
+use apex_replica::protocol::request::Request;
+use apex_replica::protocol::versions::VersionRequest;
 use apex_replica::replica::windows;
 use apex_replica::text::name::quote;
 
@@ -103,7 +103,7 @@ fn has_plain_conflict(cx: &Context<'_>, save: &Save) -> bool {
 /// The question says so if the history would keep no copy of the file, as of a secret one.
 fn offer_to_overwrite(cx: &mut Context<'_>, save: Save, error: Error) -> Result {
     let request = Request::Versions(VersionRequest::list(save.target().into()).request);
-    cx.ask_extension(Purpose::Other, request, move |cx, reply| {
+    cx.ask(Purpose::Other, request, move |cx, reply| {
         if !cx.is_awaited() {
             return Err(error);
         }

@@ -7,9 +7,8 @@ use apex_replica::ids::{Shard, ViewId};
 use apex_replica::model::entry::SaveCause;
 use apex_replica::model::records::UNWRITABLE;
 use apex_replica::model::records::Unwritable;
-use apex_replica::protocol::v2::ErrorCode;
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::sudo::SudoSave;
+use apex_replica::protocol::ErrorCode;
+use apex_replica::protocol::request::{self, FileRequest};
 use apex_replica::replica::windows;
 
 use super::exit;
@@ -17,7 +16,7 @@ use crate::exec::context::{Context, Purpose};
 use crate::exec::effect::Effect;
 use crate::exec::error::{Error, Result, Severity};
 use crate::exec::kind::Kind;
-use crate::exec::save::Save;
+use crate::exec::save::{Save, SudoSave};
 
 /// Makes the offer if the user's own save lacked permission. Returns the error to report.
 pub(super) fn offer(cx: &mut Context<'_>, save: &Save, mut error: Error) -> Error {
@@ -70,7 +69,13 @@ fn send(cx: &mut Context<'_>, save: SudoSave) -> Result {
     let done = format!("saved {} with sudo", save.path);
     let purpose = Purpose::Put(id, save.version);
     let epoch = cx.env.node().log().epoch(Shard::Buffer(id));
-    cx.ask_extension(purpose, Request::SudoSave(save, epoch), move |cx, reply| {
+    let request = FileRequest::Save(request::Save {
+        path: Some(save.path),
+        is_forced: save.is_forced,
+        sudo: Some(save.password),
+        ..request::Save::new(id, save.version, epoch, SaveCause::Put)
+    });
+    cx.ask(purpose, request, move |cx, reply| {
         if let Err(error) = reply.answer {
             let mut error = Error::from(error);
             if error.code == ErrorCode::Denied {

@@ -4,7 +4,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use apex_replica::protocol::v2::extension::versions::{FileVersion, VersionRequest};
+use apex_replica::protocol::versions::{FileVersion, VersionRequest};
 use apex_replica::text::diff;
 
 use super::requests::ask;

@@ -7,9 +7,9 @@ use alloc::vec::Vec;
 
 use apex_replica::ids::ViewId;
 use apex_replica::model::comparison::{Description, Mode, Row};
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::comparison::{ComparisonRequest, Content, Show};
-use apex_replica::protocol::v2::extension::versions::{Since, VersionRequest};
+use apex_replica::protocol::comparison::{ComparisonRequest, Content, Show};
+use apex_replica::protocol::request::{FileRequest, Request};
+use apex_replica::protocol::versions::{Since, VersionRequest};
 use apex_replica::text::name;
 
 use super::requests::ask;
@@ -192,7 +192,7 @@ fn compare(cx: &mut Context<'_>, list: String, subject: Subject, mode: Mode) -> 
         let show = Box::new(show);
         let request = match id {
             Some(id) => Request::Versions(VersionRequest::Compare { id, show }),
-            None => Request::Comparison(ComparisonRequest::Show(show)),
+            None => Request::File(FileRequest::Comparison(ComparisonRequest::Show(show))),
         };
         cx.task().is_private = true;
         // Keys that wait for a new list also wait for its first comparison.

@@ -5,12 +5,11 @@ use alloc::string::String;
 
 use apex_replica::ids::ViewId;
 use apex_replica::model::entry::BufferKind;
-use apex_replica::protocol::features::Feature;
-use apex_replica::protocol::v2::Answer;
-use apex_replica::protocol::v2::extension::timeline::TimelineRequest;
-use apex_replica::protocol::v2::extension::typed::{Payload, Typed};
-use apex_replica::protocol::v2::extension::versions::VersionRequest;
-use apex_replica::protocol::v2::extension::{self, Request};
+use apex_replica::protocol::Answer;
+use apex_replica::protocol::request::{FileRequest, Request};
+use apex_replica::protocol::timeline::TimelineRequest;
+use apex_replica::protocol::typed::{Payload, Typed};
+use apex_replica::protocol::versions::VersionRequest;
 
 use crate::exec::context::{Context, Purpose, ThenWith};
 use crate::exec::env::Env;
@@ -33,21 +32,14 @@ pub(super) fn ask_timeline<T: Payload>(
     Typed { request, codec }: Typed<TimelineRequest, T>,
     then: impl ThenWith<T>,
 ) -> Result {
-    let request = Request::Timeline(directory.into(), request);
+    let request = Request::File(FileRequest::Timeline(directory.into(), request));
     send(cx, request, move |cx, answer| {
         then(cx, codec.decode(&answer)?)
     })
 }
 
-pub(super) fn has_timeline(env: &Env<'_>) -> bool {
-    env.node().daemon_features().has(Feature::Timeline)
-}
-
 pub(super) fn send(cx: &mut Context<'_>, request: Request, then: impl ThenWith<Answer>) -> Result {
-    if !cx.env.has_extensions || !cx.env.node().daemon_features().has(request.feature()) {
-        return Err(extension::unsupported().into());
-    }
-    cx.ask_extension(Purpose::Query, request, |cx, reply| {
+    cx.ask(Purpose::Query, request, |cx, reply| {
         // Tools and viewers can read `+Errors`, so the error is only a message.
         let answer = reply.answer.map_err(|error| Error {
             severity: Severity::Alert,

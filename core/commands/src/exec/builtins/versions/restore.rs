@@ -10,13 +10,13 @@ use core::mem;
 
 use apex_replica::ids::{BufferId, Shard, ViewId};
 use apex_replica::model::entry::BufferKind;
-use apex_replica::protocol::v2::extension::timeline::TimelineRequest;
-use apex_replica::protocol::v2::extension::versions::{Contents, VersionRequest};
+use apex_replica::protocol::timeline::TimelineRequest;
+use apex_replica::protocol::versions::{Contents, VersionRequest};
 use apex_replica::replica::windows::{self, Placement};
 use apex_replica::sort::Sort;
 use apex_replica::text::{Span, name};
 
-use super::requests::{ask, ask_timeline, counted, has_timeline};
+use super::requests::{ask, ask_timeline, counted};
 use crate::exec::builtins::{comparisons, files, lists, open};
 use crate::exec::context::{Context, Then, ThenWith};
 use crate::exec::error::{Error, Result};
@@ -249,12 +249,12 @@ fn save(cx: &mut Context<'_>, all: Vec<Restoration>, saves_all: bool) -> Result 
         for done in all {
             let is_missing = existing.iter().all(|it| it != cx.env.name(done.buffer));
             let put = move |cx: &mut Context<'_>| files::put_window(cx, done.view, "", is_missing);
-            if is_missing && has_timeline(&cx.env) {
+            if is_missing {
                 // Saving keeps the permissions with which this creates the file.
                 let path = String::from(cx.env.name(done.buffer));
                 let request = TimelineRequest::recreate(path.clone(), done.version);
                 cx.attempt(|cx| ask_timeline(cx, &path, request, move |cx, ()| put(cx)));
-            } else if saves_all || is_missing {
+            } else if saves_all {
                 cx.attempt(put);
             }
         }

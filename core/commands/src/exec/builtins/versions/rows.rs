@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 
 use apex_replica::model::comparison::Row;
 use apex_replica::model::panel::Check;
-use apex_replica::protocol::v2::extension::versions::{FileVersion, ProjectChanges};
+use apex_replica::protocol::versions::{FileVersion, ProjectChanges};
 use apex_replica::stored::history::{FileChange, HistoryMark, Remark};
 
 use crate::exec::builtins::lists::aligned;

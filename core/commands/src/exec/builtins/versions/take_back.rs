@@ -8,7 +8,7 @@ use core::fmt;
 
 use apex_replica::ids::ViewId;
 use apex_replica::model::panel::Check;
-use apex_replica::protocol::v2::extension::timeline::{
+use apex_replica::protocol::timeline::{
     Action, Approval, OnConflict, Operation, PlannedStep, Preview, Reversal, TakenBack,
     TimelineRequest,
 };

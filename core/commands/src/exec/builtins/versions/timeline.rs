@@ -10,9 +10,9 @@ use alloc::vec::Vec;
 
 use apex_replica::ids::ViewId;
 use apex_replica::model::comparison::{Description, Mode};
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::comparison::{Content, Show};
-use apex_replica::protocol::v2::extension::timeline::{ChangedFile, Timeline, TimelineRequest};
+use apex_replica::protocol::comparison::{Content, Show};
+use apex_replica::protocol::request::{FileRequest, Request};
+use apex_replica::protocol::timeline::{ChangedFile, Timeline, TimelineRequest};
 use apex_replica::stored::history::Period;
 use apex_replica::text::name::{quote, unquote};
 
@@ -170,7 +170,11 @@ pub(super) fn compare(cx: &mut Context<'_>, view: ViewId, mode: Mode) -> Result 
     cx.task().is_private = true;
     // Keys that wait for a new list also wait for its first comparison.
     let holds_keys = cx.task().moves_focus;
-    comparisons::ask(cx, mode, Request::Timeline(root, request))?;
+    comparisons::ask(
+        cx,
+        mode,
+        Request::File(FileRequest::Timeline(root, request)),
+    )?;
     cx.task().moves_focus |= holds_keys;
     Ok(())
 }

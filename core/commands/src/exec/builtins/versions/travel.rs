@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 use alloc::{format, vec};
 
 use apex_replica::ids::ViewId;
-use apex_replica::protocol::v2::extension::versions::{FileVersion, VersionRequest};
+use apex_replica::protocol::versions::{FileVersion, VersionRequest};
 use apex_replica::replica::undo::Direction;
 
 use super::requests::{ask, path_of};

@@ -1,12 +1,12 @@
 //! Invalid input closes the sender's connection at most, and affects no other client.
 
 use apex_replica::bytes::Bytes;
-use apex_replica::ids::{Epoch, Seq, Shard};
+use apex_replica::ids::{Epoch, RequestId, Seq, Shard};
 use apex_replica::limits;
 use apex_replica::model::entry::{BufferOp, Entry, LayoutOp, Op};
-use apex_replica::protocol::features::HEARTBEAT;
-use apex_replica::protocol::v2::{ClientMessage, ErrorCode, Query, ServerMessage};
+use apex_replica::protocol::request::{DaemonRequest, Inspection};
 use apex_replica::protocol::wire::{self, Preamble};
+use apex_replica::protocol::{ClientMessage, ErrorCode, HEARTBEAT, ServerMessage};
 use apex_replica::stored;
 use apex_replica::text::Span;
 use apex_replica::text::edit::Splice;
@@ -32,7 +32,7 @@ async fn assert_refused(bytes: &[u8], reason: &str) {
 async fn bad_preambles_are_refused_with_the_bytes_or_both_versions() {
     let late = [b"GET / HTTP/1.1\r\n".into(), Preamble::new("test").encode()];
     let (mut protocol, mut apply) = (Preamble::new("other 9"), Preamble::new("other"));
-    (protocol.protocol_min, protocol.protocol_max) = (900, 901);
+    protocol.protocol = 900;
     apply.apply_version = 77;
     for (bytes, reason) in [
         (vec![b'x'; wire::NOISE_LEN_MAX + 8], "xxx"),
@@ -132,12 +132,12 @@ async fn a_tool_cannot_append_or_put() {
 async fn queries_about_missing_things_are_answered() {
     let daemon = TestDaemon::start();
     let mut peer = daemon.peer().await;
-    let text = query(Some("main"), Query::Text("x".into()));
-    for message in [query(None, Query::Session), text] {
+    let text = query(Some("main"), Inspection::Text("x".into()));
+    for message in [query(None, Inspection::Summary), text] {
         let error = peer.ask(message).await.unwrap_err();
         assert_eq!(error.code, ErrorCode::NotFound);
     }
-    let log = query(None, Query::ToolLog("none".into()));
+    let log = ClientMessage::request(RequestId::new(77), DaemonRequest::ToolLog("none".into()));
     assert_fails(peer.ask(log).await, "no tools");
 }
 

@@ -9,9 +9,9 @@ use apex_replica::model::buffer::Buffer;
 use apex_replica::model::comparison::{Description, Mode};
 use apex_replica::model::entry::SaveCause;
 use apex_replica::model::proposal::Change;
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::comparison::{ComparisonRequest, Content, Show};
-use apex_replica::protocol::v2::{Answer, ClientMessage, ErrorCode, Query, ServerMessage};
+use apex_replica::protocol::comparison::{ComparisonRequest, Content, Show};
+use apex_replica::protocol::request::{FileRequest, Inspection, ProcessRequest, Request};
+use apex_replica::protocol::{Answer, ClientMessage, Entries, ErrorCode, ServerMessage};
 use apex_replica::text::Span;
 use apex_replica::text::edit::Splice;
 
@@ -107,12 +107,12 @@ async fn a_large_file_opens_with_its_first_piece_and_is_complete_later() {
     assert!(ui.text(buffer) == text);
     assert!(!ui.buffer(buffer).is_modified());
     let mut peer = daemon.peer().await;
-    assert!(peer.bytes(Query::Text(path)).await.unwrap() == text.as_bytes());
+    assert!(peer.bytes(Inspection::Text(path)).await.unwrap() == text.as_bytes());
     // The log has dropped the first pieces, but a new client still gets all of the text.
     assert!(daemon.tool().await.text(buffer) == text);
     let (shard, from) = (Shard::Buffer(buffer), Seq::new(1));
-    let entries = query(Some("main"), Query::Entries { shard, from });
-    let Ok(Answer::Entries { floor, head, .. }) = peer.ask(entries).await else {
+    let entries = query(Some("main"), Inspection::Entries(shard, from));
+    let Ok(Answer::Entries(Entries { floor, head, .. })) = peer.ask(entries).await else {
         panic!("no entries");
     };
     assert!(from < floor && floor < head, "{floor}");
@@ -147,7 +147,7 @@ async fn a_command_writes_to_the_error_window_and_can_be_killed() {
     };
     tool.until(|it| it.errors(&daemon).ends_with("begin\n"))
         .await;
-    let kill = |request| ClientMessage::Kill { request, process };
+    let kill = ProcessRequest::Kill(process);
     assert_eq!(tool.ask(kill).await, Ok(Answer::Done));
     tool.until(|it| it.errors(&daemon).ends_with("killed by signal 15\n"))
         .await;
@@ -233,9 +233,11 @@ async fn a_leader_that_has_fallen_behind_decides_only_after_its_snapshot() {
         is_private: false,
         mode: Mode::Show,
     };
-    let request = Request::Comparison(ComparisonRequest::Show(show.into()));
+    let request = Request::File(FileRequest::Comparison(ComparisonRequest::Show(
+        show.into(),
+    )));
     let id = tool.client.next_request();
-    tool.peer.send_extension(id, request).await;
+    tool.peer.send_request(id, request).await;
     // The proposal is routed in the step that creates the buffer.
     tool.until(|it| it.state().buffers().any(|(id, _)| it.text(id) == "two\n"))
         .await;

@@ -1,7 +1,7 @@
 //! Opening, editing and saving files in every line ending and several encodings.
 
 use apex_replica::model::format::{Eol, FormatError, Reformat};
-use apex_replica::protocol::v2::Query;
+use apex_replica::protocol::request::Inspection;
 use apex_replica::replica::buffers;
 use apex_replica::replica::undo;
 use apex_replica::replica::undo::Direction;
@@ -104,7 +104,7 @@ async fn edit_at_random(seed: usize) {
         }
         assert_eq!(editor.put().await.unwrap(), bytes(&model));
     }
-    let query = Query::Text(editor.id.to_string());
+    let query = Inspection::Text(editor.id.to_string());
     let text = editor.daemon.peer().await.bytes(query).await;
     assert_eq!(text.unwrap(), bytes(&model));
     editor.daemon.stop().await;

@@ -1,5 +1,7 @@
 //! A daemon without tools, and clients for it at three levels: messages, a replica, one open file.
 
+use apex_replica::protocol::Asking;
+use apex_replica::protocol::request::{FileRequest, Inspection, ProcessRequest, Save};
 use apex_replica::replica::buffers;
 use apex_replica::replica::undo;
 use apex_replica::replica::undo::Direction;
@@ -11,12 +13,11 @@ use apex_replica::ids::{BufferId, Epoch, RequestId, Shard, Version, ViewId};
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::{AttachmentKind, SaveCause};
 use apex_replica::model::state::State;
-use apex_replica::protocol::features::Features;
-use apex_replica::protocol::v2::extension::{ClientFrame, Request};
-use apex_replica::protocol::v2::{
-    Answer, ClientMessage, ErrorMessage, Hello, Query, Run, ServerMessage, SessionName, Takeover,
-};
+use apex_replica::protocol::request::Request;
 use apex_replica::protocol::wire::{self, Frames, Preamble, PreambleReader};
+use apex_replica::protocol::{
+    Answer, ClientMessage, ErrorMessage, Hello, Run, ServerMessage, SessionName, Takeover,
+};
 use apex_replica::replica::client::{Client, ClientEvent};
 use apex_replica::replica::node::Node;
 use apex_replica::replica::windows::Placement;
@@ -181,9 +182,8 @@ impl Peer {
         self.write(&wire::encode_client(message)).await;
     }
 
-    pub(super) async fn send_extension(&mut self, id: RequestId, request: Request) {
-        let frame = ClientFrame::Extension(id, request);
-        self.write(&wire::encode_client_frame(&frame)).await;
+    pub(super) async fn send_request(&mut self, id: RequestId, request: impl Asking) {
+        self.send(&request.into_message(id)).await;
     }
 
     /// Skips hash marks, which arrive whenever the session is idle. Returns `None` at the end.
@@ -242,7 +242,7 @@ impl Peer {
     }
 
     /// Returns the bytes that answer a query about the session `main`.
-    pub(super) async fn bytes(&mut self, about: Query) -> Result<Vec<u8>, ErrorMessage> {
+    pub(super) async fn bytes(&mut self, about: Inspection) -> Result<Vec<u8>, ErrorMessage> {
         let mut answer = self.ask(query(Some("main"), about)).await?;
         let mut all = Vec::new();
         loop {
@@ -280,8 +280,6 @@ impl Attachment {
             replies: Vec::new(),
             error_count: 0,
         };
-        let features = wire::encode_features(Features::ALL);
-        joined.peer.write(&features).await;
         joined.peer.send(&joined.client.hello()).await;
         joined.until(|it| it.client.node().is_some()).await;
         joined
@@ -364,12 +362,9 @@ impl Attachment {
     }
 
     /// Sends a request. The client handles no message until it waits for something.
-    pub(super) async fn request(
-        &mut self,
-        message: impl FnOnce(RequestId) -> ClientMessage,
-    ) -> RequestId {
+    pub(super) async fn request(&mut self, message: impl Asking) -> RequestId {
         let request = self.client.next_request();
-        self.send(message(request)).await;
+        self.send(message.into_message(request)).await;
         request
     }
 
@@ -383,17 +378,13 @@ impl Attachment {
         }
     }
 
-    pub(super) async fn ask(
-        &mut self,
-        message: impl FnOnce(RequestId) -> ClientMessage,
-    ) -> Response {
+    pub(super) async fn ask(&mut self, message: impl Asking) -> Response {
         let request = self.request(message).await;
         self.reply(request).await
     }
 
     pub(super) async fn request_open(&mut self, directory: &str, path: &str) -> RequestId {
-        let message = |request| ClientMessage::FileOpen {
-            request,
+        let message = FileRequest::Open {
             directory: directory.into(),
             path: path.into(),
         };
@@ -425,7 +416,7 @@ impl Attachment {
     }
 
     pub(super) async fn request_get(&mut self, buffer: BufferId) -> RequestId {
-        let message = |request| ClientMessage::FileGet { request, buffer };
+        let message = FileRequest::Reload(buffer);
         self.request(message).await
     }
 
@@ -441,15 +432,11 @@ impl Attachment {
         path: Option<String>,
         is_forced: bool,
     ) -> Response {
-        let message = |request| ClientMessage::FilePut {
-            request,
-            buffer,
-            version,
-            epoch,
+        let message = FileRequest::Save(Save {
             path,
             is_forced,
-            cause: SaveCause::Put,
-        };
+            ..Save::new(buffer, version, epoch, SaveCause::Put)
+        });
         self.ask(message).await
     }
 
@@ -460,8 +447,7 @@ impl Attachment {
             input: String::new(),
             environment: Vec::new(),
         };
-        self.ask(|request| ClientMessage::Run { request, run })
-            .await
+        self.ask(ProcessRequest::Run(run)).await
     }
 }
 
@@ -527,22 +513,16 @@ impl Editor {
     /// Writes part of the buffer to another file.
     pub(super) async fn write_part(&mut self, at: Span, path: String) -> Response {
         let (version, epoch) = self.ui.version_and_epoch(self.id);
-        let message = |request| ClientMessage::FileWrite {
-            request,
-            buffer: self.id,
-            version,
-            epoch,
-            at,
-            path,
-        };
+        let message = FileRequest::Save(Save {
+            path: Some(path),
+            part: Some(at),
+            ..Save::new(self.id, version, epoch, SaveCause::Put)
+        });
         self.ui.ask(message).await
     }
 }
 
-pub(super) fn query(session: Option<&str>, query: Query) -> ClientMessage {
-    ClientMessage::Query {
-        request: RequestId::new(77),
-        session: session.map(|label| SessionName::Label(label.into())),
-        query,
-    }
+pub(super) fn query(session: Option<&str>, inspection: Inspection) -> ClientMessage {
+    let session = session.map(|label| SessionName::Label(label.into()));
+    ClientMessage::request(RequestId::new(77), Request::Inspect(session, inspection))
 }

@@ -2,9 +2,8 @@
 
 use apex_replica::ids::{ProcessId, RequestId, Version};
 use apex_replica::limits::YIELD_LEN_MAX;
-use apex_replica::protocol::v2::{
-    Answer, ClientMessage, ErrorCode, ErrorMessage, Pipe, PipeInput, PipeOutput,
-};
+use apex_replica::protocol::request::{FileRequest, ProcessRequest};
+use apex_replica::protocol::{Answer, ErrorCode, ErrorMessage, Pipe, PipeInput, PipeOutput};
 use apex_replica::replica::buffers;
 use apex_replica::text::Span;
 
@@ -47,7 +46,7 @@ impl Editor {
             input,
             output,
         };
-        let message = |request| ClientMessage::Pipe { request, pipe };
+        let message = ProcessRequest::Pipe(pipe);
         let request = self.ui.request(message).await;
         match self.ui.reply(request).await? {
             Answer::Started(process) => Ok((request, process)),
@@ -71,8 +70,7 @@ impl Editor {
     }
 
     async fn read(&mut self, path: &str) -> Result<String, ErrorMessage> {
-        let message = |request| ClientMessage::FileRead {
-            request,
+        let message = FileRequest::Read {
             directory: self.daemon.root(),
             path: path.into(),
         };
@@ -127,7 +125,7 @@ async fn a_command_that_never_exits_is_killed_while_typing_continues() {
         }
     }
     editor.type_over(Span::at(7), " three");
-    let kill = |request| ClientMessage::Kill { request, process };
+    let kill = ProcessRequest::Kill(process);
     assert_eq!(editor.ui.ask(kill).await, Ok(Answer::Done));
     assert_eq!(editor.output(request).await, exited("", 143));
     assert_eq!(editor.text(), "one two three");

@@ -5,10 +5,10 @@ mod secrets;
 
 use apex_replica::ids::{RequestId, Shard};
 use apex_replica::model::entry::AttachmentKind;
-use apex_replica::protocol::v2::extension::presence::{Participant, PresenceRequest};
-use apex_replica::protocol::v2::extension::{Request, payload};
-use apex_replica::protocol::v2::{
-    ClientMessage, ErrorCode, Hello, Query, Resume, ServerMessage, SessionName, Takeover,
+use apex_replica::protocol::presence::{Participant, PresenceRequest};
+use apex_replica::protocol::request::{Inspection, Request};
+use apex_replica::protocol::{
+    ClientMessage, ErrorCode, Hello, Resume, ServerMessage, SessionName, Takeover, payload,
 };
 use apex_replica::replica::client::{Client, ui_hello};
 
@@ -27,7 +27,7 @@ fn greedy_hello() -> Hello {
 impl TestDaemon {
     async fn restricted(&self, session: &str) -> Peer {
         let (mut peer, restrict) = (self.peer().await, Request::Restrict(label(session)));
-        peer.send_extension(RequestId::default(), restrict).await;
+        peer.send_request(RequestId::default(), restrict).await;
         peer
     }
 
@@ -43,7 +43,7 @@ impl Attachment {
 
     async fn join_presence(&mut self) -> RequestId {
         let (id, join) = (self.client.next_request(), PresenceRequest::Join(None));
-        self.peer.send_extension(id, Request::Presence(join)).await;
+        self.peer.send_request(id, Request::Presence(join)).await;
         id
     }
 
@@ -82,12 +82,12 @@ async fn a_restriction_that_cannot_be_enforced_closes_the_connection() {
     let daemon = TestDaemon::start();
     let mut missing = daemon.restricted("missing").await;
     assert_eq!(missing.refusal().await.code, ErrorCode::NotFound);
-    let summary = query(Some("missing"), Query::Session);
+    let summary = query(Some("missing"), Inspection::Summary);
     assert!(daemon.peer().await.ask(summary).await.is_err());
 
     let mut late = daemon.ui().await.peer;
     let restrict = Request::Restrict(label("main"));
-    late.send_extension(RequestId::default(), restrict).await;
+    late.send_request(RequestId::default(), restrict).await;
     assert_eq!(late.next_error().await.code, ErrorCode::Protocol);
     assert_eq!(late.receive().await, None);
 }

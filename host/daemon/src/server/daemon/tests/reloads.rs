@@ -1,6 +1,6 @@
 //! Reloads that overlap with each other, with typing and with Put.
 
-use apex_replica::protocol::v2::{Answer, ErrorCode};
+use apex_replica::protocol::{Answer, ErrorCode};
 
 use super::harness::{Editor, TestDaemon};
 

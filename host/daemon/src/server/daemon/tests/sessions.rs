@@ -2,10 +2,12 @@
 
 use std::fs;
 
-use apex_replica::ids::{RequestId, Shard};
+use apex_replica::ids::{RequestId, SERVER, Shard};
 use apex_replica::model::entry::AttachmentKind;
 use apex_replica::model::records::Setting;
-use apex_replica::protocol::v2::{Answer, ClientMessage, ErrorCode, Query, SessionName, Takeover};
+use apex_replica::protocol::request::{DaemonRequest, Inspection};
+use apex_replica::protocol::typed::Typed;
+use apex_replica::protocol::{Answer, ClientMessage, ErrorCode, Hashes, SessionName, Takeover};
 use apex_replica::replica::client::ui_hello;
 
 use super::harness::{Attachment, Editor, HANG, Peer, TestDaemon, query};
@@ -18,7 +20,11 @@ fn without_journals() -> TestDaemon {
 }
 
 async fn labels(peer: &mut Peer) -> Vec<String> {
-    let Ok(Answer::Sessions(sessions)) = peer.ask(query(None, Query::Sessions)).await else {
+    let Typed { request, codec } = DaemonRequest::list_sessions();
+    let answer = peer
+        .ask(ClientMessage::request(RequestId::new(77), request))
+        .await;
+    let Ok(sessions) = answer.and_then(|it| codec.decode(&it)) else {
         panic!("no list")
     };
     sessions.into_iter().map(|info| info.label).collect()
@@ -26,7 +32,7 @@ async fn labels(peer: &mut Peer) -> Vec<String> {
 
 fn new(label: &str) -> ClientMessage {
     let (request, label) = (RequestId::new(6), label.into());
-    ClientMessage::SessionNew { request, label }
+    ClientMessage::request(request, DaemonRequest::CreateSession(label))
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -34,12 +40,11 @@ async fn sessions_are_created_renamed_and_deleted_by_label() {
     let daemon = TestDaemon::start();
     let mut peer = daemon.peer().await;
     let (request, label) = (RequestId::new(8), "c".into());
-    let delete = ClientMessage::SessionDelete { request, label };
-    let rename = ClientMessage::SessionRename {
+    let delete = ClientMessage::request(request, DaemonRequest::DeleteSession(label));
+    let rename = ClientMessage::request(
         request,
-        label: "a".into(),
-        new_label: "c".into(),
-    };
+        DaemonRequest::RenameSession("a".into(), "c".into()),
+    );
     for (message, expected, after) in [
         (new("b"), Ok(Answer::Done), "b"),
         (new("a"), Ok(Answer::Done), "a b"),
@@ -79,8 +84,7 @@ async fn a_session_follows_the_settings_file_except_where_it_was_set() {
         move |ui: &Attachment| ui.state().meta().settings.get(key).map(String::as_str) == value
     };
     let set = |value: Option<&str>| {
-        let op = Setting::new("pairs", value.map(Into::into)).into();
-        move |request| ClientMessage::MetaRequest { request, op }
+        apex_replica::model::entry::MetaOp::from(Setting::new("pairs", value.map(Into::into)))
     };
     assert!(has("theme", Some("dark"))(&ui) && has("pairs", Some("off"))(&ui));
     assert!(ui.has_notice(&["settings.toml: line 2"]));
@@ -106,15 +110,15 @@ async fn hashes_of_the_daemon_and_of_an_attachment_agree() {
     let mut ui = daemon.ui().await;
     let id = ui.node().attachment();
     let mut peer = daemon.peer().await;
-    let hash = |of| query(Some("main"), Query::Hash(of));
-    peer.send(&hash(Some(id))).await;
+    let hash = |of| query(Some("main"), Inspection::Hashes(of));
+    peer.send(&hash(id)).await;
     ui.step().await;
-    let Ok(Answer::Hashes { of, shards, state }) = peer.reply().await else {
+    let Ok(Answer::Hashes(Hashes { of, shards, state })) = peer.reply().await else {
         panic!("no hashes")
     };
     assert_eq!(of, id);
     assert!(shards.iter().any(|hash| hash.shard == Shard::Layout));
-    let Ok(Answer::Hashes { state: daemons, .. }) = peer.ask(hash(None)).await else {
+    let Ok(Answer::Hashes(Hashes { state: daemons, .. })) = peer.ask(hash(SERVER)).await else {
         panic!("no hashes of the daemon")
     };
     assert_eq!(state, daemons);
@@ -196,19 +200,18 @@ async fn a_session_without_a_valid_checkpoint_is_quarantined_and_reported() {
 async fn a_session_that_cannot_be_journaled_is_neither_exported_nor_imported() {
     let daemon = TestDaemon::start();
     daemon.ui().await;
-    let export = daemon.peer().await.bytes(Query::Export).await.unwrap();
+    let export = daemon.peer().await.bytes(Inspection::Export).await.unwrap();
     daemon.stop().await;
     let daemon = without_journals();
     let mut peer = daemon.peer().await;
-    let import = ClientMessage::SessionImport {
-        request: RequestId::new(4),
-        path: daemon.write("main.apex", export),
-        label: None,
-    };
+    let import = ClientMessage::request(
+        RequestId::new(4),
+        DaemonRequest::ImportSession(daemon.write("main.apex", export), None),
+    );
     let error = assert_fails(peer.ask(import).await, "make room");
     assert_eq!(error.code, ErrorCode::System);
     assert!(labels(&mut peer).await.is_empty());
     assert_eq!(peer.ask(new("main")).await, Ok(Answer::Done));
-    assert_fails(peer.bytes(Query::Export).await, "make room");
+    assert_fails(peer.bytes(Inspection::Export).await, "make room");
     daemon.stop().await;
 }

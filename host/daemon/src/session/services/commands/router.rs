@@ -8,19 +8,17 @@ use std::collections::{BTreeMap, VecDeque};
 
 use apex_commands::exec::absence::{Absence, after_removal};
 use apex_commands::exec::{absent_tool, is_tool_command, sets_variables};
-use apex_replica::ids::{AttachmentId, ConnectionId, ExecId, Millis, SERVER, ViewId};
+use apex_replica::ids::{AttachmentId, ExecId, Millis, SERVER, ViewId};
 use apex_replica::limits;
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::{AttachmentKind, Exec, MetaOp};
-use apex_replica::model::proposal::Change;
 use apex_replica::model::role::Role;
 use apex_replica::model::state::State;
+use apex_replica::protocol::cause::{Cause, Subject};
 use apex_replica::protocol::event::{Event, Topic};
-use apex_replica::protocol::features::Feature;
+use apex_replica::protocol::exec::{Mode, Report, Submission};
 use apex_replica::protocol::request::CommandRequest;
-use apex_replica::protocol::v2::extension::cause::{Cause, Subject};
-use apex_replica::protocol::v2::extension::exec::{Mode, Report, Submission};
-use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage, adapter};
+use apex_replica::protocol::{ErrorCode, ErrorMessage};
 use apex_replica::replica::node::{Node, NodeError};
 use apex_replica::timeouts::Deadline;
 
@@ -28,8 +26,6 @@ use super::tool_calls::{Attempts, Call, ToolCalls};
 use crate::channels::reply::{Reply, Response};
 use crate::session::context::Context;
 
-/// How long a UI may take to subscribe before it counts as one that cannot, in milliseconds.
-const SUBSCRIBE_MS: u64 = 1_000;
 /// How long a displaced UI may take to report a result, in milliseconds.
 const DISPLACED_MS: u64 = 2_000;
 /// How long a tool that is compiled may take to start, in milliseconds.
@@ -41,8 +37,6 @@ struct Command {
     script: Reply,
     submission: Submission,
     cause: Option<Cause>,
-    /// Whether the script waits for a report. Older clients only wait for the command to start.
-    wants_report: bool,
     /// When to stop waiting for a leader or a tool.
     deadline: Millis,
     awaited: Awaited,
@@ -60,12 +54,11 @@ enum Awaited {
 }
 
 impl Command {
-    fn new(ctx: &Context, script: Reply, submission: Submission, wants_report: bool) -> Self {
+    fn new(ctx: &Context, script: Reply, submission: Submission) -> Self {
         Self {
             cause: ctx.cause_of(&script),
             script,
             submission,
-            wants_report,
             deadline: deadline(ctx),
             awaited: Awaited::Leader,
             tool: None,
@@ -137,27 +130,12 @@ pub(super) enum Local {
 enum Runner {
     Daemon,
     Ui(Reply),
-    /// A UI that takes commands from the metalog and reports nothing.
-    OlderUi,
-}
-
-impl Runner {
-    fn knows_built_in_mode(&self, ctx: &Context) -> bool {
-        let is_recent = |connection| ctx.authority.features(connection).has(Feature::Versions);
-        match self {
-            Self::Daemon => true,
-            Self::Ui(ui) => ui.connection().is_some_and(is_recent),
-            Self::OlderUi => false,
-        }
-    }
 }
 
 #[derive(Debug, Default)]
 pub(super) struct Router {
     queue: VecDeque<Command>,
     running: BTreeMap<u64, Running>,
-    /// The leader's connection, if it has not subscribed, and how long to wait for that.
-    unsubscribed: Option<(ConnectionId, Millis)>,
     /// The sharing UI that was asked for a sign of life on behalf of the queued commands.
     pinged: Option<AttachmentId>,
     last_id: u64,
@@ -165,20 +143,13 @@ pub(super) struct Router {
 }
 
 impl Router {
-    pub(super) fn enqueue(
-        &mut self,
-        ctx: &mut Context,
-        script: Reply,
-        submission: Submission,
-        wants_report: bool,
-    ) {
+    pub(super) fn enqueue(&mut self, ctx: &mut Context, script: Reply, submission: Submission) {
         let count = self.queue.len() + self.running.len() + self.tools.calls.len();
         if count >= limits::PROPOSAL_QUEUE_COUNT_MAX {
             let message = "too many commands are running; try again later";
             return ctx.refuse(&script, ErrorCode::Limit, message);
         }
-        self.queue
-            .push_back(Command::new(ctx, script, submission, wants_report));
+        self.queue.push_back(Command::new(ctx, script, submission));
     }
 
     pub(super) fn on_tool_report(
@@ -193,7 +164,7 @@ impl Router {
         // Its tool may still be starting.
         self.queue.push_front(Command {
             attempts: Some(fallback.attempts),
-            ..Command::new(ctx, fallback.script, fallback.submission, true)
+            ..Command::new(ctx, fallback.script, fallback.submission)
         });
     }
 
@@ -225,12 +196,10 @@ impl Router {
             .map(|it| it.deadline)
             .filter(|at| *at > now);
         let queued = first.into_iter().chain(later);
-        let subscribing = self.unsubscribed.map(|(_, at)| at).filter(|at| *at > now);
         self.running
             .values()
             .filter_map(|running| running.deadline)
             .chain(queued)
-            .chain(subscribing)
             .min()
     }
 
@@ -345,16 +314,11 @@ impl Router {
         if self.is_in_doubt(ctx, leader) {
             return None;
         }
-        let (connection, now) = (ctx.authority.connection_of(leader)?, ctx.now());
+        // A UI subscribes as soon as it has attached.
+        let connection = ctx.authority.connection_of(leader)?;
         let mut subscribers = ctx.subscriptions.to(Topic::Commands);
-        if let Some(ui) = subscribers.find(|ui| ui.connection() == Some(connection)) {
-            return Some(Runner::Ui(ui.clone()));
-        }
-        self.unsubscribed.take_if(|(other, _)| *other != connection);
-        let (_, deadline) = self
-            .unsubscribed
-            .get_or_insert((connection, now.after(Deadline::Leader.scale(SUBSCRIBE_MS))));
-        (*deadline <= now).then_some(Runner::OlderUi)
+        let ui = subscribers.find(|ui| ui.connection() == Some(connection))?;
+        Some(Runner::Ui(ui.clone()))
     }
 
     fn start(
@@ -367,10 +331,6 @@ impl Router {
         let (state, mode) = (ctx.state(), submission.mode);
         let is_private = state.is_private_view(ViewId::Body(submission.window));
         let is_confidential = state.is_confidential_view(ViewId::Body(submission.window));
-        if mode == Mode::BuiltIn && !runner.knows_built_in_mode(ctx) {
-            let message = "the leading UI is too old for this; exit it and run `apex` again";
-            return Err(ErrorMessage::new(ErrorCode::BadOp, message));
-        }
         let is_executed = matches!(mode, Mode::Execute | Mode::Wait);
         let is_for_tool = is_executed && is_tool_command(state, &submission.text);
         if !is_for_tool && !submission.text.is_empty() && ctx.role_of(&script) == Role::Agent {
@@ -389,10 +349,7 @@ impl Router {
             let message = "tools cannot access a private buffer";
             return Err(ErrorMessage::new(ErrorCode::Denied, message));
         }
-        if is_for_tool
-            && command.wants_report
-            && let Some(tool) = self.tools.provider(ctx, &submission)
-        {
+        if is_for_tool && let Some(tool) = self.tools.provider(ctx, &submission) {
             let call = Call {
                 script,
                 tool,
@@ -401,22 +358,17 @@ impl Router {
             };
             return self.call_tool(ctx, call, command.cause).map(|()| None);
         }
+        if is_for_tool {
+            start_in_external_tool(ctx, &script, &submission)?;
+            ctx.answer_when_durable(&script, finished(Report::default()));
+            return Ok(None);
+        }
+
         // An empty command only waits for a UI's decision on the focus, so it is not an event.
         let is_empty = submission.text.is_empty();
         let ui = match runner {
-            Runner::OlderUi if is_empty && command.wants_report => None,
-            Runner::Daemon if !is_for_tool => None,
-            Runner::Ui(ui) if !is_for_tool => Some(ui),
-            _ => {
-                let report = start_unobserved(ctx, &script, submission, is_for_tool)?;
-                let answer = if command.wants_report {
-                    finished(report)
-                } else {
-                    Ok(Answer::Done)
-                };
-                ctx.answer_when_durable(&script, answer);
-                return Ok(None);
-            }
+            Runner::Daemon => None,
+            Runner::Ui(ui) => Some(ui),
         };
         if is_executed && !is_confidential && !is_empty && !sets_variables(&submission.text) {
             // For `apex window events`. Naming the runner as its author keeps UIs from running it.
@@ -425,16 +377,12 @@ impl Router {
         }
         ctx.settle();
         self.last_id += 1;
-        if command.wants_report {
-            let running = Running {
-                script,
-                ui: ui.clone(),
-                deadline: None,
-            };
-            self.running.insert(self.last_id, running);
-        } else {
-            ctx.answer_when_durable(&script, Ok(Answer::Done));
-        }
+        let running = Running {
+            script,
+            ui: ui.clone(),
+            deadline: None,
+        };
+        self.running.insert(self.last_id, running);
         let Some(ui) = ui else {
             return Ok(Some(Local::Run(self.last_id, submission)));
         };
@@ -447,38 +395,18 @@ impl Router {
     }
 }
 
-/// Hands a command to an external tool or an older UI, neither of which reports a result.
-fn start_unobserved(
+/// Hands a command to a tool outside the daemon, which reports no result.
+fn start_in_external_tool(
     ctx: &mut Context,
     script: &Reply,
-    submission: Submission,
-    is_for_tool: bool,
-) -> Result<Report, ErrorMessage> {
-    let reason = if is_for_tool {
-        "external tools do not report the results of their commands"
-    } else {
-        "the leading UI is too old to report results"
-    };
-    match submission.mode {
-        Mode::Wait => {
-            let message = format!("cannot wait: {reason}; run it without --wait");
-            return Err(ErrorMessage::new(ErrorCode::BadOp, message));
-        }
-        Mode::Look => {
-            let Submission { window, text, .. } = submission;
-            ctx.propose(vec![Change::Look { window, text }]);
-        }
-        _ => {
-            log(ctx.authority.node_mut(), script.attachment, &submission)?;
-        }
+    submission: &Submission,
+) -> Result<(), ErrorMessage> {
+    if submission.mode == Mode::Wait {
+        let message = "cannot wait: external tools do not report the results of their commands; \
+                       run it without --wait";
+        return Err(ErrorMessage::new(ErrorCode::BadOp, message));
     }
-    let mut report = Report::default();
-    if !is_for_tool {
-        report
-            .warnings
-            .push(format!("the command was sent, but {reason}"));
-    }
-    Ok(report)
+    log(ctx.authority.node_mut(), script.attachment, submission).map(drop)
 }
 
 fn log(
@@ -487,7 +415,7 @@ fn log(
     submission: &Submission,
 ) -> Result<ExecId, ErrorMessage> {
     if sets_variables(&submission.text) {
-        let message = "the leading UI is too old to set variables; restart it";
+        let message = "a tool cannot run this command, because its variables would be journaled";
         return Err(ErrorMessage::new(ErrorCode::BadOp, message));
     }
     let view = match submission.window.raw() {
@@ -524,5 +452,5 @@ fn interrupted() -> ErrorMessage {
 }
 
 fn finished(report: Report) -> Response {
-    adapter::encode(Event::CommandFinished(report))
+    Event::CommandFinished(report).into_answer()
 }

@@ -8,9 +8,9 @@ use apex_replica::ids::{AttachmentId, ConnectionId, ExecId, ViewId};
 use apex_replica::model::state::State;
 use apex_replica::model::tool::ToolRole;
 use apex_replica::protocol::event::Event;
+use apex_replica::protocol::exec::{Mode, Report, Submission};
 use apex_replica::protocol::request::CommandRequest;
-use apex_replica::protocol::v2::extension::exec::{Mode, Report, Submission};
-use apex_replica::protocol::v2::{ErrorCode, ErrorMessage, adapter, extension};
+use apex_replica::protocol::{ErrorCode, ErrorMessage};
 use apex_replica::settings::claims;
 
 use crate::channels::reply::Reply;
@@ -105,7 +105,7 @@ impl ToolCalls {
                 report.error = Some(interrupted());
                 self.end(ctx, &report, |id, call| call.tool == from && id <= last);
             }
-            _ => ctx.answer(tool, Err(extension::unsupported())),
+            _ => ctx.answer(tool, Err(ErrorMessage::misplaced())),
         }
         None
     }
@@ -118,7 +118,7 @@ impl ToolCalls {
                     error.message = format!("{}; {reason}", error.message);
                 }
             }
-            let answer = adapter::encode(Event::CommandFinished(report));
+            let answer = Event::CommandFinished(report).into_answer();
             ctx.answer_when_durable(&call.script, answer);
         }
     }

@@ -13,11 +13,10 @@ use apex_replica::model::access::{Access, AccessKind};
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::BufferKind;
 use apex_replica::model::state::State;
-use apex_replica::protocol::v2::extension;
-use apex_replica::protocol::v2::extension::agent::{
+use apex_replica::protocol::agent::{
     self, AgentRequest, Content, File, Match, OnDisk, Root, TypedAgentRequest,
 };
-use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_replica::protocol::{Answer, ErrorCode, ErrorMessage};
 use apex_replica::sort::Sort;
 
 use super::tracker::Tracker;
@@ -117,7 +116,7 @@ fn answer(
         // These change the session, so the file service does not hand them to a job.
         TypedAgentRequest::Reload(..)
         | TypedAgentRequest::Unload(..)
-        | TypedAgentRequest::Recreate(..) => Err(extension::unsupported()),
+        | TypedAgentRequest::Recreate(..) => Err(ErrorMessage::misplaced()),
     }
 }
 

@@ -7,8 +7,8 @@ use std::path::{Path, PathBuf};
 
 use apex_replica::model::comparison::{Row, TEXT_LEN_MAX};
 use apex_replica::model::state::State;
-use apex_replica::protocol::v2::extension::comparison::{Content, NO_FILE, Pairing, Show};
-use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_replica::protocol::comparison::{Content, NO_FILE, Pairing, Show};
+use apex_replica::protocol::{ErrorCode, ErrorMessage};
 use apex_replica::text::name::quote;
 
 use crate::project::protection::Protections;

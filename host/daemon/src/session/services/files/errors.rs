@@ -6,8 +6,8 @@
 
 use apex_replica::ids::BufferId;
 use apex_replica::model::buffer::Buffer;
+use apex_replica::protocol::ErrorMessage;
 use apex_replica::protocol::event::{Event, Topic};
-use apex_replica::protocol::v2::ErrorMessage;
 
 use crate::channels::reply::Reply;
 use crate::session::context::Context;

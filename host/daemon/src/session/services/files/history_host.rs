@@ -17,7 +17,7 @@ use apex_replica::ids::{AttachmentId, BufferId};
 use apex_replica::model::format::charset_of;
 use apex_replica::model::proposal::Change;
 use apex_replica::model::state::State;
-use apex_replica::protocol::v2::ErrorMessage;
+use apex_replica::protocol::ErrorMessage;
 
 use super::saving::job::wait_for_turn;
 use super::worker::Session;

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use apex_history::error::HistoryError;
 use apex_history::timeline::{self, FileEdits, Scope};
-use apex_replica::protocol::v2::ErrorMessage;
+use apex_replica::protocol::ErrorMessage;
 use apex_replica::stored::history::LineEdit;
 use apex_sys::case;
 

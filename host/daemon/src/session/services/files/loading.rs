@@ -13,7 +13,7 @@ use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::{BufferKind, BufferOp, SaveCause, Saved};
 use apex_replica::model::format::{EOL, EolCounts};
 use apex_replica::model::state::State;
-use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_replica::protocol::{ErrorCode, ErrorMessage};
 use apex_replica::replica::buffers;
 use tokio::sync::oneshot;
 
@@ -32,7 +32,7 @@ use crate::tasks;
 pub(super) const NO_CONTENT: Version = Version::new(u64::MAX);
 
 const INCOMPLETE: &str =
-    "the buffer holds only its first part and cannot overwrite the file; Get reloads it";
+    "the buffer holds only its first part and cannot overwrite the file; `Get` reads the rest";
 
 /// Lets the reader continue. If it is dropped, the reader stops.
 type Permit = oneshot::Sender<()>;

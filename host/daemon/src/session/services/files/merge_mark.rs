@@ -9,7 +9,7 @@ use apex_replica::model::records::{LATEST_MERGE, MERGE};
 
 /// Returns the changes to propose with a merge's edit.
 pub(super) fn changes(buffer: BufferId, base: Version) -> [Change; 2] {
-    [MERGE, LATEST_MERGE].map(|record| Change::set(buffer, base, record.set(base)))
+    [MERGE, LATEST_MERGE].map(|record| Change::Set(buffer, record.set(base)))
 }
 
 pub(super) fn is_undone(buffer: &Buffer) -> bool {

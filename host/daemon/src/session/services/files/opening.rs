@@ -12,8 +12,7 @@ use apex_replica::ids::{BufferId, ProposalId, Shard, Version};
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::{BufferKind, BufferOp};
 use apex_replica::model::proposal::Change;
-use apex_replica::protocol::v2::adapter::NO_REPLY;
-use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_replica::protocol::{Answer, ErrorCode, ErrorMessage, NO_REPLY};
 use apex_replica::replica::node::NodeError;
 use apex_replica::replica::{buffers, windows};
 

@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use apex_history::service::History;
 use apex_history::timeline::{FileAction, Scope};
 use apex_replica::model::state::State;
-use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_replica::protocol::{ErrorCode, ErrorMessage};
 use apex_sys::case;
 
 use super::history_host::with_project;

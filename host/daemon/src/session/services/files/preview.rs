@@ -5,12 +5,10 @@ use std::io::{self, BufRead as _, BufReader, Read as _};
 use std::path::Path;
 
 use apex_replica::model::state::State;
-use apex_replica::protocol::v2::extension::TypedRequest;
-use apex_replica::protocol::v2::extension::overlay::{
-    PREVIEW_LINE_COUNT_MAX, PREVIEW_LINE_LEN_MAX,
-};
-use apex_replica::protocol::v2::extension::typed::Lines;
-use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_replica::protocol::overlay::{PREVIEW_LINE_COUNT_MAX, PREVIEW_LINE_LEN_MAX};
+use apex_replica::protocol::request::TypedFileRequest;
+use apex_replica::protocol::typed::Lines;
+use apex_replica::protocol::{Answer, ErrorCode, ErrorMessage};
 
 use crate::project::protection::{Protection, Protections};
 use crate::storage::files::path_of;
@@ -27,7 +25,7 @@ pub(super) fn read(state: &State, name: &str, skip: u32) -> Result<Answer, Error
 
     let lines = lines(&path, skip)
         .map_err(|error| ErrorMessage::new(ErrorCode::NotFound, format!("no preview: {error}")))?;
-    TypedRequest::preview().encode(&Lines(lines))
+    TypedFileRequest::preview().encode(&Lines(lines))
 }
 
 fn lines(path: &Path, skip: u32) -> io::Result<Vec<String>> {

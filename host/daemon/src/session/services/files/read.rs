@@ -7,7 +7,7 @@ use apex_replica::ids::BufferId;
 use apex_replica::limits::{PIECE_LEN_MAX, YIELD_LEN_MAX};
 use apex_replica::model::format;
 use apex_replica::model::state::State;
-use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_replica::protocol::{Answer, ErrorCode, ErrorMessage};
 use apex_replica::replica::private::is_private_name;
 use apex_replica::text::charset::Charset;
 use apex_replica::text::lines::BOM;

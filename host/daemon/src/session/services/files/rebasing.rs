@@ -8,7 +8,7 @@ use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::{SaveCause, Saved};
 use apex_replica::model::proposal::{Change, Landed};
 use apex_replica::model::state::State;
-use apex_replica::protocol::v2::ErrorMessage;
+use apex_replica::protocol::ErrorMessage;
 
 use super::loading::NO_CONTENT;
 use super::worker::Session;

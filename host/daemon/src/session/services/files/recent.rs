@@ -19,9 +19,7 @@ pub(super) fn follow(state: &State, moved: &Move) -> Vec<Change> {
         return Vec::new();
     };
     let settings = settings(state, top, moved).into_iter();
-    settings
-        .map(|setting| Change::set(id, top.version(), setting))
-        .collect()
+    settings.map(|setting| Change::Set(id, setting)).collect()
 }
 
 fn settings(state: &State, top: &Buffer, moved: &Move) -> Vec<Setting> {

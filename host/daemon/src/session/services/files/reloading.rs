@@ -18,8 +18,8 @@ use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::{BufferKind, SaveCause, Saved};
 use apex_replica::model::format::ENCODING;
 use apex_replica::model::proposal::{Change, Outcome, Refusal};
-use apex_replica::protocol::v2::extension::typed::AnswerCodec;
-use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_replica::protocol::typed::AnswerCodec;
+use apex_replica::protocol::{Answer, ErrorCode, ErrorMessage};
 
 use self::compare::{Difference, Goal, compare};
 use super::loading::NO_CONTENT;
@@ -95,7 +95,7 @@ impl Reload {
         }
         if self.difference.steps.is_empty() {
             let settings = self.difference.settings.iter().cloned();
-            changes.extend(settings.map(|setting| Change::set(buffer, base, setting)));
+            changes.extend(settings.map(|setting| Change::Set(buffer, setting)));
             let content = if self.difference.is_modified {
                 NO_CONTENT
             } else {
@@ -367,6 +367,7 @@ fn reloadable<'a>(
 }
 
 fn edited(name: &str) -> ErrorMessage {
-    let message = format!("reloading {name} stopped because it was edited; run Merge or Get");
+    let message =
+        format!("reloading {name} stopped because it was edited; choose `Merge` or `Get`");
     ErrorMessage::new(ErrorCode::Retry, message)
 }

@@ -20,7 +20,7 @@ use apex_replica::model::proposal::Change;
 use apex_replica::model::records::{EOL, LATEST_MERGE, UNWRITABLE};
 use apex_replica::model::state::State;
 use apex_replica::protocol::request::Save;
-use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_replica::protocol::{Answer, ErrorCode, ErrorMessage};
 
 use self::hooks::Hooks;
 use self::job::{Done, Job};
@@ -132,7 +132,7 @@ impl Saves {
     /// Fails the saves whose version has not arrived in time.
     pub(super) fn fail_late(&mut self, ctx: &mut Context, now: Millis) {
         for (client, save, _) in self.early.extract_if(.., |(.., end)| *end <= now) {
-            let message = "not written: the latest edits did not reach the daemon; try Put again";
+            let message = "not written: the latest edits did not reach the daemon; save again";
             let error = ErrorMessage::new(ErrorCode::Retry, message);
             fail(ctx, &client, save.buffer, &error);
         }
@@ -225,7 +225,7 @@ impl Saves {
         if save.name == save.buffer.name()
             && let Some(setting) = UNWRITABLE.update(&save.buffer, save.obstacle)
         {
-            let change = Change::set(id, save.request.version, setting);
+            let change = Change::Set(id, setting);
             ctx.propose_then(vec![change], Then::Log("recording a file's permissions"));
         }
         answer(ctx, save, result.as_ref().err());
@@ -324,13 +324,12 @@ fn record(
 
 /// Asks a buffer's leader to log a save.
 fn log(ctx: &mut Context, id: BufferId, buffer: &Buffer, saved: Saved, eol: Option<Eol>) {
-    let base = buffer.version();
     let mut changes = Vec::new();
     if let Some(eol) = eol.filter(|eol| eol.setting() != EOL.get(buffer)) {
-        changes.push(Change::set(id, base, EOL.replace(eol.setting())));
+        changes.push(Change::Set(id, EOL.replace(eol.setting())));
     }
     if LATEST_MERGE.get(buffer).is_some() {
-        changes.push(Change::set(id, base, LATEST_MERGE.clear()));
+        changes.push(Change::Set(id, LATEST_MERGE.clear()));
     }
     changes.push(Change::Saved { buffer: id, saved });
     ctx.propose_then(changes, Then::Log("recording a Put"));

@@ -20,8 +20,8 @@ use apex_history::timeline::{self, BRIEF_COMMAND_MS, Scope, Served};
 use apex_replica::ids::{ProcessId, TermId};
 use apex_replica::model::records::UNRECORDED;
 use apex_replica::model::state::State;
-use apex_replica::protocol::v2::Answer;
-use apex_replica::protocol::v2::extension::timeline::TimelineRequest;
+use apex_replica::protocol::Answer;
+use apex_replica::protocol::timeline::TimelineRequest;
 use tokio::task::JoinSet;
 use tokio::time::Instant;
 

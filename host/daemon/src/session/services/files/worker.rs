@@ -12,7 +12,7 @@ use apex_replica::ids::{AttachmentId, BufferId, ProposalId};
 use apex_replica::model::proposal::{Change, Landed, Outcome};
 use apex_replica::model::records::FILE_PROGRESS;
 use apex_replica::model::state::State;
-use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_replica::protocol::{ErrorCode, ErrorMessage};
 use apex_replica::text::Text;
 
 use super::tracker::Tracker;

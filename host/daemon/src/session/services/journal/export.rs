@@ -4,7 +4,7 @@
 use apex_replica::bytes::Bytes;
 use apex_replica::ids::{Place, SessionId};
 use apex_replica::journal::{Checkpoint, Export, Marks, Writer, salvage, write_checkpoint};
-use apex_replica::protocol::v2::Answer;
+use apex_replica::protocol::Answer;
 use apex_replica::replica::replay::replay;
 use tokio::sync::oneshot;
 

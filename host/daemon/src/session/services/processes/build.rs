@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use apex_replica::model::proposal::Change;
 use apex_replica::model::records::{LAST_BUILD, PROJECT_SETTING, PathDigest};
-use apex_replica::protocol::v2::{ErrorCode, ErrorMessage, Run};
+use apex_replica::protocol::{ErrorCode, ErrorMessage, Run};
 
 use super::packages;
 use crate::channels::reply::Reply;

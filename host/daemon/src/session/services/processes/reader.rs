@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use apex_replica::ids::ProcessId;
-use apex_replica::protocol::v2::ToolLoad;
+use apex_replica::protocol::ToolLoad;
 use tokio::sync::{Notify, oneshot};
 
 use crate::channels::tool_host::ToolHandle;
@@ -81,7 +81,7 @@ pub(super) async fn read(
 
 /// Returns a hint for an unknown command, which may belong to a tool that is still starting.
 fn starting_tools(loads: &[ToolLoad]) -> Option<String> {
-    let late = loads.iter().filter(|load| load.is_starting());
+    let late = loads.iter().filter(|load| load.state.is_starting());
     let late: Vec<&str> = late.map(|load| load.name.as_str()).collect();
     let names = late.join(", ");
     (!late.is_empty()).then(|| {
@@ -91,21 +91,27 @@ fn starting_tools(loads: &[ToolLoad]) -> Option<String> {
 
 #[cfg(test)]
 mod tests {
+    use apex_replica::protocol::RunState;
+
     use super::*;
 
     #[test]
     fn the_hint_names_only_tools_that_are_starting() {
-        let load = |name: &str, state: &str| ToolLoad {
+        let load = |name: &str, state| ToolLoad {
             name: name.into(),
-            state: state.into(),
+            state,
             busy_us: 0,
             memory_len: 0,
             queue_count: 0,
             calls: 0,
             restarts: 0,
         };
-        assert_eq!(starting_tools(&[load("tidy", "running")]), None);
-        let late = starting_tools(&[load("json", "compiling"), load("words", "starting")]).unwrap();
+        assert_eq!(starting_tools(&[load("tidy", RunState::Running)]), None);
+        let late = starting_tools(&[
+            load("json", RunState::Compiling),
+            load("words", RunState::Starting),
+        ])
+        .unwrap();
         assert!(late.contains("json, words;"), "{late}");
     }
 }

@@ -5,8 +5,8 @@ use std::os::unix::ffi::OsStrExt as _;
 use std::process::Stdio;
 use std::time::Duration;
 
-use apex_replica::protocol::v2::extension::shell::TypedShellRequest;
-use apex_replica::protocol::v2::{ErrorCode, ErrorMessage, Run};
+use apex_replica::protocol::request::TypedProcessRequest;
+use apex_replica::protocol::{ErrorCode, ErrorMessage, Run};
 
 use crate::channels::reply::Response;
 use crate::environment::{Environment, Environments};
@@ -31,7 +31,7 @@ pub(super) async fn assign(
     for (name, value) in names.into_iter().zip(values) {
         session.set_override(name, value);
     }
-    TypedShellRequest::set_variables().encode(&())
+    TypedProcessRequest::set_variables().encode(&())
 }
 
 /// Runs assignments in a shell, and returns the resulting value of each name.

@@ -3,7 +3,7 @@
 use apex_replica::ids::{AttachmentId, TermId};
 use apex_replica::model::state::State;
 use apex_replica::protocol::event::{Event, Topic};
-use apex_replica::protocol::v2::extension::terminal::Activity;
+use apex_replica::protocol::terminal::Activity;
 use apex_replica::small_map::SmallMap;
 
 use crate::channels::reply::Reply;

@@ -3,7 +3,7 @@
 
 use apex_replica::ids::{AttachmentId, TermId, ViewId};
 use apex_replica::model::proposal::Change;
-use apex_replica::protocol::request::{TerminalRequest, ToolTerminalReply};
+use apex_replica::protocol::request::{ToolTerminalReply, TypedTerminalRequest};
 use apex_replica::small_map::SmallMap;
 use rustix::process::Pid;
 
@@ -33,7 +33,7 @@ impl OwnedTerminals {
         takes_focus: bool,
     ) {
         let started = ToolTerminalReply::Started(term, pid.as_raw_pid());
-        ctx.answer(tool, TerminalRequest::OPEN_FOR_TOOL_CODEC.encode(&started));
+        ctx.answer(tool, TypedTerminalRequest::open_for_tool().encode(&started));
         let change = if takes_focus {
             Change::Show {
                 buffer: term.text(),
@@ -41,7 +41,7 @@ impl OwnedTerminals {
             }
         } else {
             let top = ctx.state().buffer_of(ViewId::Top);
-            Change::add_terminal(top.expect("a session has a layout"), term)
+            Change::AddTerminal(top.expect("a session has a layout"), term)
         };
         ctx.propose_for(ctx.cause_of(tool), change, Then::Answer(tool.clone()));
         self.0.insert(

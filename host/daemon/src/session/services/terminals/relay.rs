@@ -2,9 +2,9 @@
 
 use apex_replica::bytes::Bytes;
 use apex_replica::ids::WindowId;
-use apex_replica::protocol::event::{Event, Topic};
-use apex_replica::protocol::v2::extension::TypedRequest;
-use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_replica::protocol::event::{Event, Topic, TypedTopic};
+use apex_replica::protocol::request::TypedTerminalRequest;
+use apex_replica::protocol::{ErrorCode, ErrorMessage};
 
 use super::access::{is_ui, may_type};
 use crate::channels::reply::{Reply, Response};
@@ -21,7 +21,7 @@ pub(in crate::session) fn subscribe(ctx: &mut Context, reply: &Reply, window: Wi
         Err(ErrorMessage::new(ErrorCode::Denied, message))
     } else {
         ctx.subscriptions.add(topic, reply.clone());
-        TypedRequest::listen_to_window().encode(&None)
+        TypedTopic::window_input().encode(&None)
     };
     ctx.answer(reply, answer);
 }
@@ -42,5 +42,5 @@ pub(super) fn forward(
         return Err(ErrorMessage::new(ErrorCode::NotFound, message));
     };
     ctx.emit(&subscriber, Event::WindowInput(keys));
-    TypedRequest::window_input().encode(&())
+    TypedTerminalRequest::window_input().encode(&())
 }

@@ -4,7 +4,7 @@ use apex_replica::ids::TermId;
 use apex_replica::model::entry::TermLine;
 use apex_replica::model::state::State;
 use apex_replica::model::term::Frame;
-use apex_replica::protocol::v2::{ErrorCode, ErrorMessage, Run};
+use apex_replica::protocol::{ErrorCode, ErrorMessage, Run};
 
 use crate::storage::files::{name_of, path_of};
 

@@ -2,7 +2,6 @@
 
 use apex_replica::model::entry::AttachmentKind;
 use apex_replica::protocol::event::Event as ClientEvent;
-use apex_replica::protocol::v2::adapter;
 
 use super::*;
 
@@ -133,7 +132,7 @@ fn a_window_has_one_subscriber_for_its_keys() {
     assert!(ctx.answers(&ui)[0].is_err());
     assert!(relay::forward(&mut ctx, &program, window, keys.clone()).is_err());
     relay::forward(&mut ctx, &ui, window, keys.clone()).unwrap();
-    let event = adapter::encode(ClientEvent::WindowInput(keys));
+    let event = ClientEvent::WindowInput(keys).into_answer();
     assert_eq!(ctx.answers(&program), [Ok(Answer::Done), event]);
 }
 
@@ -151,7 +150,7 @@ async fn a_missed_notification_is_kept_and_a_command_is_never_restarted() {
         Activity::Typist(Some(ui.attachment)),
         Activity::Notification("done".into()),
     ];
-    let events = activities.map(|it| adapter::encode(ClientEvent::Terminal(term, it)));
+    let events = activities.map(|it| ClientEvent::Terminal(term, it).into_answer());
     assert_eq!(ctx.answers(&ui), events);
     terminals.watch(&mut ctx, ui.clone());
     assert_eq!(ctx.answers(&ui), events[..1]);

@@ -5,10 +5,9 @@ use std::sync::Arc;
 
 use apex_replica::ids::{AttachmentId, BufferId};
 use apex_replica::model::decoration::{Kind, Layer, LayerId, VIEWPORT_COUNT_MAX, Viewport};
-use apex_replica::protocol::request::ToolRequest;
-use apex_replica::protocol::v2::extension::TypedRequest;
-use apex_replica::protocol::v2::extension::typed::{AnswerCodec, Payload};
-use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_replica::protocol::request::TypedToolRequest;
+use apex_replica::protocol::typed::{AnswerCodec, Payload};
+use apex_replica::protocol::{Answer, ErrorCode, ErrorMessage};
 use apex_replica::replica::node::Node;
 use apex_replica::replica::node::decorations::Store;
 use apex_replica::text::Span;
@@ -157,7 +156,10 @@ impl Decorations {
 
     pub(super) fn diagnostics(&mut self, node: &Node) -> Result<Answer, ErrorMessage> {
         self.advance(node);
-        encode_diagnostics(TypedRequest::diagnostics(), &self.store.diagnostics(node))
+        encode_diagnostics(
+            TypedToolRequest::diagnostics(),
+            &self.store.diagnostics(node),
+        )
     }
 
     pub(super) fn diagnostics_of(
@@ -171,7 +173,7 @@ impl Decorations {
             let is_wanted = names.get(&it.buffer) == Some(&it.name) && !buffer.is_private();
             is_wanted.then(|| (it, buffer.version()))
         });
-        encode_diagnostics(ToolRequest::DIAGNOSTICS_OF_CODEC, &found.collect())
+        encode_diagnostics(TypedToolRequest::diagnostics_of(), &found.collect())
     }
 }
 

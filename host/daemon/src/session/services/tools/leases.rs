@@ -1,7 +1,7 @@
 //! Tells tools when their buffer leases begin and end.
 
 use apex_replica::ids::{AttachmentId, BufferId, Shard};
-use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_replica::protocol::{Answer, ErrorCode, ErrorMessage};
 
 use crate::channels::reply::Reply;
 use crate::session::context::Context;

@@ -6,8 +6,10 @@ use std::path::Path;
 use apex_daemon::channels::reply::Response;
 use apex_daemon::channels::tool_port::ToolPort;
 use apex_daemon::storage::files::name_of;
-use apex_replica::protocol::request::{Request, TerminalRequest, ToolTerminal, ToolTerminalReply};
-use apex_replica::protocol::v2::{Answer, Run};
+use apex_replica::protocol::request::{
+    Request, TerminalRequest, ToolTerminal, ToolTerminalReply, TypedTerminalRequest,
+};
+use apex_replica::protocol::{Answer, Run};
 use rustix::process::Pid;
 use tokio::sync::mpsc;
 
@@ -93,7 +95,7 @@ async fn follow(stream: &Stream, port: &ToolPort, mut replies: mpsc::Receiver<Re
                 let message = format!("cannot open a terminal: {}", error.message);
                 stream.send(ChildEvent::Output(2, message.into())).await;
             }
-            Some(Ok(answer)) => match TerminalRequest::OPEN_FOR_TOOL_CODEC.decode(&answer) {
+            Some(Ok(answer)) => match TypedTerminalRequest::open_for_tool().decode(&answer) {
                 Ok(ToolTerminalReply::Started(term, pid)) => {
                     let pid = Pid::from_raw(pid).expect("the session has started it");
                     let program = reaper::program_of(pid).await;

@@ -3,7 +3,7 @@
 use apex_commands::exec::Invocation;
 use apex_editing::vi::region;
 use apex_replica::ids::{RequestId, ViewId};
-use apex_replica::protocol::v2::extension::call::{Destination, Reach, Step};
+use apex_replica::protocol::call::{Destination, Reach, Step};
 use apex_replica::text::Span;
 
 use super::Calls;

@@ -2,8 +2,8 @@
 
 use apex_commands::exec::Invocation;
 use apex_replica::ids::AttachmentId;
-use apex_replica::protocol::v2::extension::channel::ToolQuestion;
-use apex_replica::protocol::v2::extension::overlay::{Event, SecretQuestion, Update};
+use apex_replica::protocol::channel::ToolQuestion;
+use apex_replica::protocol::overlay::{Event, SecretQuestion, Update};
 
 use super::Calls;
 use crate::app::commands::call::IfHung;

@@ -6,7 +6,7 @@
 use std::cmp::Reverse;
 use std::rc::Rc;
 
-use apex_replica::protocol::v2::extension::overlay::Completion;
+use apex_replica::protocol::overlay::Completion;
 use apex_replica::selection::Selections;
 use apex_replica::settings::BufferSettings;
 use apex_replica::settings::language::Languages;

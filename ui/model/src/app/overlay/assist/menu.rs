@@ -12,10 +12,7 @@ use std::rc::Rc;
 use apex_replica::ids::{AttachmentId, BufferId, Millis, Version, ViewId, WindowId};
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::BufferKind;
-use apex_replica::protocol::features::Feature;
-use apex_replica::protocol::v2::extension::overlay::{
-    Completion, CompletionRequest, Event, Resolution,
-};
+use apex_replica::protocol::overlay::{Completion, CompletionRequest, Event, Resolution};
 use apex_replica::replica::anchor::{Anchor, Gravity};
 use apex_replica::small_map::SmallMap;
 use apex_replica::text::{Span, Text};
@@ -147,9 +144,7 @@ impl Candidate {
 
     /// Tells the item's tool that it has just been inserted.
     pub(super) fn announce_acceptance(&self, ws: &mut Workspace, buffer: BufferId) {
-        let features = ws.session.client.daemon_features();
         if let Some(origin) = self.origin
-            && features.has(Feature::AcceptedCompletions)
             && let Some(version) = ws.state().buffer(buffer).map(Buffer::version)
         {
             let accepted = Event::Accepted {

@@ -3,8 +3,8 @@
 use std::cell::Cell;
 
 use apex_replica::ids::{AttachmentId, ViewId};
-use apex_replica::protocol::v2::extension::highlight::StyledSpan;
-use apex_replica::protocol::v2::extension::overlay;
+use apex_replica::protocol::highlight::StyledSpan;
+use apex_replica::protocol::overlay;
 use apex_replica::replica::anchor::{Anchor, Gravity};
 use unicode_segmentation::UnicodeSegmentation as _;
 

@@ -6,7 +6,7 @@ use apex_commands::exec::{Invocation, Resolution, Saving};
 use apex_replica::ids::ViewId;
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::BufferKind;
-use apex_replica::protocol::v2::extension::overlay;
+use apex_replica::protocol::overlay;
 use apex_replica::text::name;
 
 use super::list::item;

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use apex_replica::protocol::v2::extension::overlay::{Item, Location};
+use apex_replica::protocol::overlay::{Item, Location};
 
 use super::query::{Query, Score, is_path};
 use super::terms::{Fit, Terms};

@@ -3,12 +3,8 @@
 use apex_config::actions::Place;
 use apex_config::settings::{self, SETTINGS};
 use apex_replica::ids::RequestId;
-use apex_replica::protocol::features::Feature;
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::catalogue::{
-    CatalogueRequest, ListedTool, Listing, ToolState,
-};
-use apex_replica::protocol::v2::extension::overlay::Item;
+use apex_replica::protocol::catalogue::{CatalogueRequest, ListedTool, Listing, ToolState};
+use apex_replica::protocol::overlay::Item;
 
 use super::list::{List, item};
 use super::setting_list::{self, Listed};
@@ -56,12 +52,10 @@ impl Palette {
 
     /// Asks for the catalogue's tools once a query is not the name of anything here.
     pub(super) fn search_catalogue(&mut self, ws: &mut Workspace, query: &str, list: &List) {
-        let can_ask =
-            ws.session.client.daemon_features().has(Feature::Catalogue) && ws.session.is_live();
         let is_wanted = query.len() >= CATALOGUE_QUERY_LEN_MIN && !list.has_exact_match();
-        if self.request.is_none() && can_ask && is_wanted {
+        if self.request.is_none() && ws.session.is_live() && is_wanted {
             let search = CatalogueRequest::search(String::new());
-            self.request = Some(ws.session.ask_typed(search.map(Request::Catalogue)));
+            self.request = Some(ws.session.ask_typed(search));
         }
     }
 

@@ -2,8 +2,8 @@
 
 use apex_replica::ids::{Millis, RequestId};
 use apex_replica::limits::NAME_LEN_MAX;
-use apex_replica::protocol::v2::extension::overlay::{self, Choice, Item, Location};
-use apex_replica::protocol::v2::{Answer, ErrorMessage};
+use apex_replica::protocol::overlay::{self, Choice, Item, Location};
+use apex_replica::protocol::{Answer, ErrorMessage};
 
 use super::list::List;
 use super::page;

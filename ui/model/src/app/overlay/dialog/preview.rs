@@ -2,12 +2,10 @@
 
 use apex_replica::ids::RequestId;
 use apex_replica::model::buffer::Buffer;
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::overlay::{
-    Location, PREVIEW_LINE_COUNT_MAX, PREVIEW_LINE_LEN_MAX,
-};
-use apex_replica::protocol::v2::extension::typed::Lines;
-use apex_replica::protocol::v2::{Answer, ErrorMessage};
+use apex_replica::protocol::overlay::{Location, PREVIEW_LINE_COUNT_MAX, PREVIEW_LINE_LEN_MAX};
+use apex_replica::protocol::request::FileRequest;
+use apex_replica::protocol::typed::Lines;
+use apex_replica::protocol::{Answer, ErrorMessage};
 use apex_replica::replica::private::is_private_name;
 use apex_replica::text::Span;
 
@@ -58,7 +56,7 @@ impl Preview {
             *self = Self::default();
         } else if self.requested.is_none() {
             let path = location.path.clone();
-            let asked = ws.session.ask_typed(Request::preview(path, skip));
+            let asked = ws.session.ask_typed(FileRequest::preview(path, skip));
             self.requested = Some((asked, location));
         }
     }

@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 
 use apex_commands::exec::PastedLocation;
 use apex_commands::exec::path::join;
-use apex_replica::protocol::v2::extension::overlay::{Item, Location};
+use apex_replica::protocol::overlay::{Item, Location};
 
 use crate::app::overlay::fuzzy::{self, composed};
 

@@ -7,9 +7,9 @@ use apex_config::settings::Setting;
 use apex_replica::ids::{Version, ViewId, WindowId};
 use apex_replica::model::entry::{AttachmentKind, BufferKind};
 use apex_replica::model::panel::{self, COLUMN_SEPARATOR};
-use apex_replica::protocol::v2::SessionInfo;
-use apex_replica::protocol::v2::extension::overlay::{Item, Location};
-use apex_replica::protocol::v2::extension::presence::Participant;
+use apex_replica::protocol::SessionInfo;
+use apex_replica::protocol::overlay::{Item, Location};
+use apex_replica::protocol::presence::Participant;
 use apex_replica::sort::{Gather, Sort};
 
 use super::list::item;

@@ -3,9 +3,9 @@
 
 use apex_commands::exec::path::join;
 use apex_replica::ids::RequestId;
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::shell::{Mention, ShellRequest};
-use apex_replica::protocol::v2::extension::typed::Lines;
+use apex_replica::protocol::request::FileRequest;
+use apex_replica::protocol::shell::{Mention, Origin};
+use apex_replica::protocol::typed::Lines;
 
 use crate::app::part::Reply;
 use crate::app::workspace::Workspace;
@@ -47,8 +47,9 @@ impl Lookup {
 
         // With a line, a directory does not match.
         let has_line = !is_folder;
-        let request = ShellRequest::locate(directory.into(), vec![Mention { names, has_line }]);
-        Self::Waiting(ws.session.ask_typed(request.map(Request::Shell)))
+        let mention = (Mention { names, has_line }, Origin::default());
+        let request = FileRequest::locate(directory.into(), vec![mention]);
+        Self::Waiting(ws.session.ask_typed(request))
     }
 
     /// Returns the file, if this is the awaited reply and the file exists.

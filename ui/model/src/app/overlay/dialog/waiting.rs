@@ -3,20 +3,16 @@
 use apex_commands::exec::{self, Invocation, absence};
 use apex_replica::ids::RequestId;
 use apex_replica::model::tool::Standing;
-use apex_replica::protocol::features::Feature;
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::wording::Availability;
-use apex_replica::protocol::v2::{Query, ToolInfo};
+use apex_replica::protocol::request::{DaemonRequest, ToolRequest};
+use apex_replica::protocol::{RunState, ToolInfo};
 
 use crate::app::tools::{self, ToolCommand};
 use crate::app::workspace::Workspace;
 
 /// Has the daemon hurry with a command's tool, and asks what has become of it, for [`explain`].
 pub(super) fn begin(ws: &mut Workspace, command: &ToolCommand) -> RequestId {
-    if ws.session.client.daemon_features().has(Feature::AwaitTool) {
-        ws.session.tell(Request::AwaitTool(command.tool.clone()));
-    }
-    ws.session.query(Query::Tools)
+    ws.session.tell(ToolRequest::Await(command.tool.clone()));
+    ws.session.ask(DaemonRequest::ListTools)
 }
 
 /// Says why keys have no effect yet.
@@ -66,15 +62,15 @@ pub(super) fn explain(
     let tool = &command.tool;
     let wait = |why| Ok(format!("{tool} {why}; keys wait for it"));
     let info = all.iter().find(|info| info.name == *tool);
-    let standing = match info.map(ToolInfo::availability) {
-        Some(Availability::Compiling) => return wait("is being compiled for its first use"),
+    let standing = match info.map(|info| info.state) {
+        Some(RunState::Compiling) => return wait("is being compiled for its first use"),
         _ if is_listed(ws, command) => None,
         // Tools appear one by one while `apex tool install --bundled` runs.
         None => return wait("is not installed (see `apex doctor`)"),
-        Some(Availability::NotGranted) => Some(Standing::NotGranted),
-        Some(Availability::Denied) => Some(Standing::Denied),
-        Some(Availability::Crashed) => Some(Standing::Crashed),
-        Some(Availability::Invalid) => Some(Standing::Invalid),
+        Some(RunState::Waiting) => Some(Standing::NotGranted),
+        Some(RunState::Denied) => Some(Standing::Denied),
+        Some(state) if state.has_crashed() => Some(Standing::Crashed),
+        Some(RunState::Invalid) => Some(Standing::Invalid),
         Some(_) => None,
     };
 
@@ -82,7 +78,7 @@ pub(super) fn explain(
     remedy.map_or_else(|| wait("is starting"), Err)
 }
 
-/// Returns whether the session itself says what has become of the tool, unlike an older daemon's.
+/// Returns whether the session itself says what has become of the tool.
 fn is_listed(ws: &Workspace, command: &ToolCommand) -> bool {
     exec::absent_tool(ws.state(), command.name(), ws.command_view()).is_some()
 }

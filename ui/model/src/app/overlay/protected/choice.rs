@@ -9,8 +9,8 @@
 
 use apex_commands::exec::{Invocation, Kind, Step};
 use apex_replica::ids::{AttachmentId, Millis, SERVER};
-use apex_replica::protocol::v2::extension::channel::{ToTool, ToolQuestion};
-use apex_replica::protocol::v2::extension::overlay::{Choice, Event};
+use apex_replica::protocol::channel::{ToTool, ToolQuestion};
+use apex_replica::protocol::overlay::{Choice, Event};
 
 use crate::app::failure::{Result, miss};
 use crate::app::intent::Intent;

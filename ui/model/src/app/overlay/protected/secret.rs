@@ -8,11 +8,11 @@
 use std::collections::VecDeque;
 
 use apex_commands::exec::Invocation;
+use apex_commands::exec::SudoSave;
 use apex_replica::ids::{AttachmentId, BufferId};
-use apex_replica::protocol::v2::extension::channel::ToTool;
-use apex_replica::protocol::v2::extension::overlay::{Event, SecretQuestion};
-use apex_replica::protocol::v2::extension::sudo::SudoSave;
-use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_replica::protocol::channel::ToTool;
+use apex_replica::protocol::overlay::{Event, SecretQuestion};
+use apex_replica::protocol::{ErrorCode, ErrorMessage};
 
 use super::hidden::{Ending, HiddenLine};
 use crate::app::events::Effect;

@@ -13,12 +13,12 @@
 use std::collections::BTreeSet;
 
 use apex_commands::exec::Invocation;
+use apex_commands::exec::SudoSave;
 use apex_replica::ids::{BufferId, Millis, RequestId};
 use apex_replica::model::access::{Access, AccessKind};
 use apex_replica::model::records::{ACCESS_QUESTION, FILES_QUESTION, TRUST_QUESTION};
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::sudo::SudoSave;
-use apex_replica::protocol::v2::extension::trust::Action;
+use apex_replica::protocol::request::{DaemonRequest, Request};
+use apex_replica::protocol::trust::Action;
 use apex_replica::text::name::{one_line, quote};
 
 use crate::app::failure::{Result, miss};
@@ -89,13 +89,19 @@ enum Topic {
 impl Topic {
     fn request(&self, action: Action) -> Request {
         match self {
-            Self::Code { root } => Request::set_trust(None, action, root.clone(), true).request,
+            Self::Code { root } => DaemonRequest::set_trust(None, action, root.clone(), true)
+                .request
+                .into(),
             Self::Files { tool, root } => {
-                Request::set_trust(Some(tool.clone()), action, root.clone(), true).request
+                DaemonRequest::set_trust(Some(tool.clone()), action, root.clone(), true)
+                    .request
+                    .into()
             }
-            Self::Access { tool, access } => {
-                Request::SetAccess(tool.clone(), access.clone(), action)
-            }
+            Self::Access { tool, access } => Request::Daemon(DaemonRequest::SetAccess(
+                tool.clone(),
+                access.clone(),
+                action,
+            )),
         }
     }
 
@@ -103,7 +109,7 @@ impl Topic {
         let refusal = |arguments| format!("not allowed; run Trust {arguments} to change that");
         match self {
             Self::Code { root } if is_yes => format!("trusted {}", one_line(root)),
-            Self::Code { .. } => "not trusted; run Trust to change that".into(),
+            Self::Code { .. } => "not trusted; `Trust` changes that".into(),
             Self::Files { tool, root } if is_yes => {
                 format!("allowed {tool} to access the files in {}", one_line(root))
             }

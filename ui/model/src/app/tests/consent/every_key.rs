@@ -132,10 +132,14 @@ fn inputs(gesture: &Gesture, x: u16, y: u16) -> Vec<Input> {
 }
 
 fn harm(world: &World) -> Harm {
-    let leads_to_program = |request: &&(_, extension::Request)| {
+    let leads_to_program = |request: &&(_, Request)| {
         matches!(
             request.1,
-            extension::Request::Shell(_) | extension::Request::SetTrust { .. }
+            Request::Process(
+                ProcessRequest::Build(_)
+                    | ProcessRequest::SetVariables(..)
+                    | ProcessRequest::ResetVariables
+            ) | Request::Daemon(DaemonRequest::SetTrust { .. })
         )
     };
     let requested = world.uis[0].requests.iter().filter(leads_to_program);

@@ -22,10 +22,7 @@ fn advice_has_the_labels_and_keys_of_the_menu() {
             "no; use `Put!`",
             "no; use “Save and overwrite” (Ctrl-K F O)",
         ),
-        (
-            "exited; Del closes its window",
-            "exited; choose “Close” (Ctrl-K c)",
-        ),
+        ("exited; choose `Del`", "exited; choose “Close” (Ctrl-K c)"),
         ("no; `Put NAME` helps", "no; “Save as” (Ctrl-K F a) helps"),
         (
             "git: no; `x` or `Stage`",

@@ -16,7 +16,9 @@ impl World {
     fn saved_settings(&self) -> Vec<String> {
         let requests = self.uis[0].requests.iter();
         let saved = requests.filter_map(|(_, request)| match request {
-            extension::Request::KeepSetting { key, value, .. } => Some(format!("{key}={value}")),
+            Request::Daemon(DaemonRequest::KeepSetting { key, value, .. }) => {
+                Some(format!("{key}={value}"))
+            }
             _ => None,
         });
         saved.collect()

@@ -3,8 +3,8 @@
 use apex_replica::model::keymap::{Binding, Keymap, Scope};
 use apex_replica::model::panel::Side;
 use apex_replica::model::records::{TOOL_KEYMAP, TOOL_TITLES};
-use apex_replica::protocol::v2::extension::comparison::Content;
-use apex_replica::protocol::v2::extension::exec::{Packet, Report};
+use apex_replica::protocol::comparison::Content;
+use apex_replica::protocol::exec::{Packet, Report};
 
 use super::super::comparing::showing;
 use super::super::panels::{Tool, docking, with_tree};

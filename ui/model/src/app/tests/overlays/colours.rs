@@ -1,6 +1,6 @@
 //! Colours in previews and popups.
 
-use apex_replica::protocol::v2::extension::highlight::{Source, StyledSpan};
+use apex_replica::protocol::highlight::{Source, StyledSpan};
 
 use super::*;
 
@@ -14,9 +14,10 @@ impl Rig {
     fn highlight_requests(&mut self) -> Vec<(u64, Source)> {
         let sent = std::mem::take(&mut self.world.uis[0].requests).into_iter();
         let request = |(_, request)| match request {
-            Request::ToTool(ToTool::Overlay(_, overlay::Event::Highlight(id, source))) => {
-                Some((id, source))
-            }
+            Request::Tool(ToolRequest::Message(ToTool::Overlay(
+                _,
+                overlay::Event::Highlight(id, source),
+            ))) => Some((id, source)),
             _ => None,
         };
         sent.filter_map(request).collect()

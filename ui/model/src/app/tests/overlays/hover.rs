@@ -1,7 +1,7 @@
 //! The popup under the resting pointer.
 
 use apex_replica::model::decoration::{self, Kind, Layer, LayerId, Severity};
-use apex_replica::protocol::v2::extension::overlay::{HoverAnswer, HoverRequest};
+use apex_replica::protocol::overlay::{HoverAnswer, HoverRequest};
 
 use super::*;
 
@@ -36,7 +36,10 @@ impl Rig {
         self.world.pass(LONG_MS);
         let sent = std::mem::take(&mut self.world.uis[0].requests);
         let hover = |(_, request)| match request {
-            Request::ToTool(ToTool::Overlay(_, overlay::Event::Hover(request))) => Some(request),
+            Request::Tool(ToolRequest::Message(ToTool::Overlay(
+                _,
+                overlay::Event::Hover(request),
+            ))) => Some(request),
             _ => None,
         };
         sent.into_iter().filter_map(hover).collect()

@@ -3,7 +3,9 @@
 use std::collections::BTreeSet;
 use std::mem::take;
 
-use apex_replica::protocol::v2::extension::payload;
+use apex_replica::protocol::event::Topic;
+use apex_replica::protocol::payload;
+use apex_replica::protocol::request::ToolRequest;
 
 use super::tool::{Job, Tool};
 use super::*;
@@ -33,7 +35,7 @@ impl Delays {
 }
 
 enum Upward {
-    Request(RequestId, extension::Request),
+    Request(RequestId, Request),
     Message(ClientMessage),
     Activity(Option<BufferId>),
 }
@@ -242,8 +244,12 @@ impl Network {
 
     fn receive(&mut self, ui: usize, message: Upward) {
         match message {
-            Upward::Request(id, extension::Request::OpenChannel) => self.links[ui].channel = id,
-            Upward::Request(_, extension::Request::ToTool(message)) => self.tool.hear(message),
+            Upward::Request(id, Request::Subscribe(Topic::ToolChannel)) => {
+                self.links[ui].channel = id
+            }
+            Upward::Request(_, Request::Tool(ToolRequest::Message(message))) => {
+                self.tool.hear(message)
+            }
             Upward::Request(..) => {}
             Upward::Message(message) => self.world.tell_daemon(ui, message),
             Upward::Activity(buffer) => {

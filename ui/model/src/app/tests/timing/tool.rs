@@ -7,9 +7,9 @@ use apex_replica::model::entry::Exec;
 use apex_replica::model::keymap::{Binding, Keymap, Scope};
 use apex_replica::model::proposal::{Atomicity, Proposal, Refusal};
 use apex_replica::model::records::{COMMAND, TOOL_COMMANDS, TOOL_KEYMAP, TOOL_KEYS};
-use apex_replica::protocol::v2::extension::call::{Origin, Step};
-use apex_replica::protocol::v2::extension::channel::{ToTool, ToUi};
-use apex_replica::protocol::v2::extension::overlay::{self, Item, Location, Update};
+use apex_replica::protocol::call::{Origin, Step};
+use apex_replica::protocol::channel::{ToTool, ToUi};
+use apex_replica::protocol::overlay::{self, Item, Location, Update};
 
 use super::*;
 

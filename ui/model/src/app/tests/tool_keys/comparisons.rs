@@ -3,7 +3,7 @@
 use apex_replica::model::comparison::Mode;
 use apex_replica::model::panel::{Dock, Docking, Side};
 use apex_replica::model::records::{BUNDLED_TOOL, FOLLOW_ROWS, HIGHLIGHTER};
-use apex_replica::protocol::v2::extension::comparison::{Content, Show};
+use apex_replica::protocol::comparison::{Content, Show};
 
 use super::*;
 use crate::app::tests::comparing::showing;
@@ -21,7 +21,7 @@ impl Rig {
         let mut docking = Docking::new("/t/+list", Dock::new("t", Side::Left));
         docking.takes_focus = true;
         let top = rig.world.authority.node().buffer_of(ViewId::Top).unwrap();
-        rig.propose(Change::dock(top, Version::default(), docking));
+        rig.propose(Change::Dock(top, docking.into()));
         rig.world.run();
         rig.world.pass(1000);
         rig.show_row("one");
@@ -50,9 +50,10 @@ impl Rig {
             .requests
             .iter()
             .find_map(|(_, request)| match request {
-                extension::Request::ToTool(ToTool::Overlay(_, Overlay::Highlight(id, _))) => {
-                    Some(*id)
-                }
+                Request::Tool(ToolRequest::Message(ToTool::Overlay(
+                    _,
+                    Overlay::Highlight(id, _),
+                ))) => Some(*id),
                 _ => None,
             })
     }

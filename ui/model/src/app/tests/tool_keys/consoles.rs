@@ -22,7 +22,7 @@ impl Chat {
         let top = rig.world.authority.node().buffer_of(ViewId::Top).unwrap();
         let mut docking = Docking::new(FIELD, Dock::new("t", Side::Right));
         docking.takes_focus = true;
-        rig.propose(Change::open_console(top, docking));
+        rig.propose(Change::OpenConsole(top, docking.into()));
         rig.world.run();
         rig.propose(Change::Append {
             name: "+chat".into(),

@@ -2,8 +2,8 @@
 //! a letter. Only the keys that are listed here may lead to a change of the file behind.
 
 use apex_replica::model::panel::Side;
-use apex_replica::protocol::v2::extension::channel::ToolQuestion;
-use apex_replica::protocol::v2::extension::overlay::{self, SecretQuestion};
+use apex_replica::protocol::channel::ToolQuestion;
+use apex_replica::protocol::overlay::{self, SecretQuestion};
 
 use super::super::panels::{TREE, Tool, docking};
 use super::*;

@@ -3,7 +3,7 @@
 use apex_replica::ids::ExecId;
 use apex_replica::model::keymap::VimMode;
 use apex_replica::model::records::TOOL_COMMANDS;
-use apex_replica::protocol::v2::extension::call::{Destination, Reach, Reader};
+use apex_replica::protocol::call::{Destination, Reach, Reader};
 
 use super::*;
 
@@ -63,9 +63,9 @@ impl Rig {
             .requests
             .iter()
             .filter_map(|(_, request)| match request {
-                extension::Request::ToTool(ToTool::Key(_, name) | ToTool::Mode(_, name)) => {
-                    Some(name.as_deref().unwrap_or("-"))
-                }
+                Request::Tool(ToolRequest::Message(
+                    ToTool::Key(_, name) | ToTool::Mode(_, name),
+                )) => Some(name.as_deref().unwrap_or("-")),
                 _ => None,
             });
         all.collect::<Vec<_>>().join(" ")

@@ -1,7 +1,7 @@
 //! The questions that tools ask outside a command, and the steps that commands offer.
 
-use apex_replica::protocol::v2::extension::channel::ToolQuestion;
-use apex_replica::protocol::v2::extension::overlay::Event as OverlayEvent;
+use apex_replica::protocol::channel::ToolQuestion;
+use apex_replica::protocol::overlay::Event as OverlayEvent;
 
 use super::*;
 
@@ -22,7 +22,7 @@ fn answers(rig: &Rig) -> Vec<usize> {
         .requests
         .iter()
         .filter_map(|(_, request)| match request {
-            extension::Request::ToTool(ToTool::Choice(.., choice)) => Some(*choice),
+            Request::Tool(ToolRequest::Message(ToTool::Choice(.., choice))) => Some(*choice),
             _ => None,
         });
     answers.collect()
@@ -79,7 +79,7 @@ fn offered_after(keys: &str) -> Rig {
 fn steps(rig: &Rig) -> Vec<Option<u32>> {
     let mut steps = Vec::new();
     for (_, request) in &rig.world.uis[0].requests {
-        if let extension::Request::ToTool(ToTool::Overlay(_, event)) = request {
+        if let Request::Tool(ToolRequest::Message(ToTool::Overlay(_, event))) = request {
             match event {
                 OverlayEvent::Picked(1, choice) => steps.push(choice.index),
                 OverlayEvent::Cancelled(1) => steps.push(None),

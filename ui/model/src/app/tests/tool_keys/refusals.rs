@@ -2,8 +2,8 @@
 
 use apex_replica::model::comparison::Mode;
 use apex_replica::model::panel::{Dock, Docking, Side};
-use apex_replica::protocol::v2::extension::comparison::Content;
-use apex_replica::protocol::v2::extension::overlay::{Item, Location};
+use apex_replica::protocol::comparison::Content;
+use apex_replica::protocol::overlay::{Item, Location};
 
 use super::*;
 use crate::app::tests::comparing::showing;
@@ -91,7 +91,7 @@ impl Rig {
         let top = self.world.authority.node().buffer_of(ViewId::Top).unwrap();
         let mut docking = Docking::new("+chat.input", Dock::new("t", Side::Right));
         docking.takes_focus = true;
-        self.propose(Change::open_console(top, docking));
+        self.propose(Change::OpenConsole(top, docking.into()));
         self.world.run();
         self.propose(Change::Append {
             name: "+chat".into(),

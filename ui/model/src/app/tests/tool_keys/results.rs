@@ -1,6 +1,6 @@
 //! The keys and macros that follow a tool's command when it is slow, fails or hangs.
 
-use apex_replica::protocol::v2::extension::overlay::{Obstacle, Picker};
+use apex_replica::protocol::overlay::{Obstacle, Picker};
 
 use super::*;
 

@@ -1,6 +1,6 @@
 //! Passwords for tools and their programs.
 
-use apex_replica::protocol::v2::extension::overlay::SecretQuestion;
+use apex_replica::protocol::overlay::SecretQuestion;
 
 use super::*;
 
@@ -18,7 +18,9 @@ fn ask(rig: &mut Rig, program: Option<&str>, text: &str) {
 fn answers(rig: &Rig) -> Vec<&str> {
     let requests = rig.world.uis[0].requests.iter();
     let answers = requests.filter_map(|(_, request)| match request {
-        extension::Request::ToTool(ToTool::Secret(.., answer)) => str::from_utf8(answer).ok(),
+        Request::Tool(ToolRequest::Message(ToTool::Secret(.., answer))) => {
+            str::from_utf8(answer).ok()
+        }
         _ => None,
     });
     answers.collect()

@@ -1,6 +1,6 @@
 //! Tools' texts in the row of the status.
 
-use apex_replica::protocol::v2::extension::channel::StatusSegment;
+use apex_replica::protocol::channel::StatusSegment;
 
 use super::*;
 

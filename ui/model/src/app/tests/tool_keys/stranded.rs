@@ -16,7 +16,7 @@ fn stopped(has_panel: bool) -> Rig {
         });
         let docking = Docking::new("/t/+list", Dock::new("t", Side::Left));
         let top = rig.world.authority.node().buffer_of(ViewId::Top).unwrap();
-        rig.propose(Change::dock(top, Version::default(), docking));
+        rig.propose(Change::Dock(top, docking.into()));
         rig.world.run();
     }
     rig.bind("all", Scope::Everywhere, &["F5=Go on"]);

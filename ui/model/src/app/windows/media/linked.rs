@@ -4,7 +4,8 @@ use std::collections::{BTreeSet, VecDeque};
 
 use apex_commands::exec::path::{directory_of, join};
 use apex_replica::ids::{RequestId, WindowId};
-use apex_replica::protocol::v2::{Answer, ClientMessage};
+use apex_replica::protocol::request::FileRequest;
+use apex_replica::protocol::{Answer, ClientMessage};
 use apex_replica::replica::private::is_private_name;
 use apex_replica::small_map::SmallMap;
 use apex_replica::text::encode;
@@ -95,11 +96,10 @@ impl LinkedPictures {
             let request = ws.session.client.next_request();
             let directory = "/".into();
             let path = path.clone();
-            ws.session.send(ClientMessage::FileRead {
+            ws.session.send(ClientMessage::request(
                 request,
-                directory,
-                path,
-            });
+                FileRequest::Read { directory, path },
+            ));
             self.reading = Some((request, Vec::new()));
         }
     }
@@ -200,7 +200,7 @@ fn relative_path(url: &str) -> Option<String> {
         let (digits, rest) = part.split_at_checked(2).unwrap_or_default();
         match u8::from_str_radix(digits, 16) {
             Ok(byte) => bytes.extend([byte].into_iter().chain(rest.bytes())),
-            Err(_) => bytes.extend([b'%'].into_iter().chain(part.bytes())),
+            Err(_) => bytes.extend("%".bytes().chain(part.bytes())),
         }
     }
     String::from_utf8(bytes).ok()

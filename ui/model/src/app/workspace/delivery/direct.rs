@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use apex_replica::ids::{RequestId, WindowId};
-use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_replica::protocol::{Answer, ErrorCode, ErrorMessage};
 
 #[derive(Debug, Default)]
 pub(crate) struct DirectInput {

@@ -4,24 +4,24 @@ use std::fmt::Debug;
 
 use apex_replica::bytes::Bytes;
 use apex_replica::ids::{
-    BufferId, Epoch, ProcessId, ProposalId, RequestId, SERVER, Seq, Shard, TermId, Version, ViewId,
+    BufferId, Epoch, ProposalId, RequestId, SERVER, Seq, Shard, TermId, Version, ViewId,
 };
-use apex_replica::model::access::Access;
 use apex_replica::model::entry::{Exec, MetaOp, SaveCause};
 use apex_replica::model::proposal::{Atomicity, Change, Proposal};
-use apex_replica::protocol::v2::extension::agent::{AgentRequest, Root};
-use apex_replica::protocol::v2::extension::catalogue::CatalogueRequest;
-use apex_replica::protocol::v2::extension::channel::ToTool;
-use apex_replica::protocol::v2::extension::comparison::ComparisonRequest;
-use apex_replica::protocol::v2::extension::feed::FeedRequest;
-use apex_replica::protocol::v2::extension::history::HistoryRequest;
-use apex_replica::protocol::v2::extension::presence::{Position, PresenceRequest};
-use apex_replica::protocol::v2::extension::shell::{Login, ShellRequest};
-use apex_replica::protocol::v2::extension::timeline::TimelineRequest;
-use apex_replica::protocol::v2::extension::versions::VersionRequest;
-use apex_replica::protocol::v2::extension::{Request, call, exec, overlay, sudo, terminal, trust};
-use apex_replica::protocol::v2::{
-    ClientMessage, ErrorCode, Pipe, PipeOutput, Query, Run, ServerMessage, ToolOrder,
+use apex_replica::protocol::agent::{AgentRequest, Root};
+use apex_replica::protocol::channel::ToTool;
+use apex_replica::protocol::event::Topic;
+use apex_replica::protocol::feed::FeedRequest;
+use apex_replica::protocol::presence::{Position, PresenceRequest};
+use apex_replica::protocol::request::{
+    CommandRequest, DaemonRequest, FileRequest, Inspection, ProcessRequest, Request, Save,
+    TerminalRequest, ToolRequest,
+};
+use apex_replica::protocol::shell::Login;
+use apex_replica::protocol::timeline::TimelineRequest;
+use apex_replica::protocol::versions::VersionRequest;
+use apex_replica::protocol::{
+    ClientMessage, ErrorCode, Run, ServerMessage, call, exec, overlay, trust,
 };
 use apex_replica::text::Span;
 use serde::de::{self, DeserializeOwned, Visitor};
@@ -44,18 +44,8 @@ fn run() -> Run {
 #[rustfmt::skip]
 fn denied_messages(editor: &Editor) -> Vec<ClientMessage> {
     use ClientMessage as M;
-    let (request, buffer, file) = (ID, editor.id, || editor.daemon.path("file"));
-    let (version, epoch, shard) = (Version::new(1), Epoch::new(1), Shard::Buffer(buffer));
-    let (id, root, main) = (ProposalId::new(1), || String::from("/"), || String::from("main"));
+    let (request, shard, id) = (ID, Shard::Buffer(editor.id), ProposalId::new(1));
     let changes = vec![Change::Append { name: "/+Recovered".into(), text: "x".into() }];
-    let pipe = Pipe {
-        directory: root(),
-        command: "true".into(),
-        environment: Vec::new(),
-        input: None,
-        output: PipeOutput::Answer,
-    };
-    let cause = SaveCause::Put;
     vec![
         M::Append(vec![(shard, Vec::new())]),
         M::Propose(Proposal { author: SERVER, id, atomicity: Atomicity::All, changes }),
@@ -64,110 +54,60 @@ fn denied_messages(editor: &Editor) -> Vec<ClientMessage> {
         M::DeleteShard(shard),
         M::LeaseRequest { shards: Vec::new(), steal: true },
         M::LeaseRelease { shard, seq: Seq::new(1) },
-        M::FilePut { request, buffer, version, epoch, path: None, is_forced: true, cause },
-        M::FileGet { request, buffer },
-        M::FileOpen { request, directory: root(), path: editor.daemon.root() },
-        M::Run { request, run: run() },
-        M::Kill { request, process: ProcessId::new(1) },
-        M::SessionNew { request, label: "new".into() },
-        M::SessionRename { request, label: main(), new_label: "new".into() },
-        M::SessionDelete { request, label: main() },
         M::MetaRequest { request, op: MetaOp::Setting { key: "tab".into(), value: None } },
-        M::Tool { request, order: ToolOrder::Grants },
         M::HashMark { request, hashes: Vec::new() },
         M::HashMarks(Vec::new()),
-        M::Pipe { request, pipe },
-        M::FileRead { request, directory: root(), path: file() },
-        M::FileWrite { request, buffer, version, epoch, at: Span::at(0), path: file() + "2" },
-        M::SessionImport { request, path: file(), label: None },
-        M::TermNew { request, run: run(), columns: 80, rows: 24 },
     ]
 }
 
-fn queries(editor: &Editor) -> Vec<Query> {
-    let (shard, from) = (Shard::Meta, Seq::new(1));
+fn inspections(editor: &Editor) -> Vec<Inspection> {
     vec![
-        Query::Sessions,
-        Query::Session,
-        Query::Text(editor.daemon.path("file")),
-        Query::Hash(None),
-        Query::Entries { shard, from },
-        Query::Tools,
-        Query::ToolLog("syntax".into()),
-        Query::Status,
-        Query::Registry,
-        Query::Export,
-        Query::Figures,
-        Query::Files(vec![editor.daemon.root()]),
-        Query::ToolLoads,
+        Inspection::Summary,
+        Inspection::Text(editor.daemon.path("file")),
+        Inspection::Hashes(SERVER),
+        Inspection::Entries(Shard::Meta, Seq::new(1)),
+        Inspection::Export,
+        Inspection::Excerpt(24),
     ]
 }
 
+/// Has one request at least for each service. The table of senders covers the others.
 #[rustfmt::skip]
-fn denied_extensions(editor: &Editor) -> Vec<Request> {
-    use Request as R;
+fn denied_requests(editor: &Editor) -> Vec<Request> {
     let (buffer, window) = (editor.id, editor.view.window().unwrap());
     let (file, root) = (|| editor.daemon.path("file"), || editor.daemon.root());
     let (action, bytes) = (trust::Action::Trust, || Bytes::from(b"x".to_vec()));
-    let sudo = sudo::SudoSave {
-        buffer, version: Version::default(), path: file(), is_forced: true, password: bytes(),
-    };
+    let save = Save::new(buffer, Version::new(1), Epoch::new(1), SaveCause::Put);
+    let submission = exec::Submission { window, text: "Del".into(), mode: exec::Mode::Execute };
     vec![
-        R::Unknown,
-        R::ListTrust,
-        R::RequireTrust(root()),
-        R::SudoSave(sudo, Epoch::default()),
-        R::Comparison(ComparisonRequest::Pair([file(), file()])),
-        R::Versions(VersionRequest::List { path: file() }),
-        R::Feed(FeedRequest::Received(0)),
-        R::SetTrust { action, directory: root(), is_explicit: true },
-        R::ResolvePaths(vec![root()]),
-        R::NextFileError(buffer),
-        R::LoadError(buffer),
-        R::OpenPrivate(file()),
-        R::UnsavedPrivate(editor.ui.client.welcome().unwrap().session),
-        R::ListenToWindow(window),
-        R::WindowInput { window, bytes: bytes() },
-        R::RunCommand(exec::Submission { window, text: "Del".into(), mode: exec::Mode::Execute }),
-        R::ServeCommands,
-        R::CommandFinished(1, exec::Report::default()),
-        R::Preview { path: file(), skip: 0 },
-        R::History(HistoryRequest::List(String::new())),
-        R::Agent(Root::Exactly(root()), AgentRequest::Buffers),
-        R::LoadFile(file()),
-        R::TerminalInput(terminal::Input {
-            term: TERM, position: None, bytes: bytes(), wants_reply: true,
-        }),
-        R::Excerpt { session: label("main"), rows: 24 },
-        R::Diagnostics,
-        R::SettingsFile,
-        R::Catalogue(CatalogueRequest::Install("jump".into())),
-        R::KeepTheme("dark".into()),
-        R::Timeline(file(), TimelineRequest::Names),
-        R::WatchTerminals,
-        R::RestartShell(TERM),
-        R::SetFileAccess { tool: "tree".into(), action, directory: root(), is_explicit: true },
-        R::SetAccess("tree".into(), Access::parse("read /").unwrap(), action),
-        R::KeepSetting { key: "wrap".into(), value: "off".into(), root: None },
-        R::AwaitTool("tree".into()),
-        R::Share,
-        R::Active(Some(buffer)),
-        R::Restrict(label("other")),
-    ]
-}
-
-#[rustfmt::skip]
-fn shell_requests(editor: &Editor) -> Vec<ShellRequest> {
-    let root = || editor.daemon.root();
-    vec![
-        ShellRequest::Login(Login { variables: Vec::new(), umask: None }),
-        ShellRequest::Interactive(root()),
-        ShellRequest::Project(root()),
-        ShellRequest::Locate { directory: root(), mentions: Vec::new() },
-        ShellRequest::Build(run()),
-        ShellRequest::SetVariables { run: run(), names: Vec::new() },
-        ShellRequest::ResetVariables,
-        ShellRequest::LocateFrom { directory: root(), mentions: Vec::new() },
+        Request::Login(Login { variables: Vec::new(), umask: None }),
+        Request::Interactive(root()),
+        Request::Share,
+        Request::Active(Some(buffer)),
+        Request::Restrict(label("other")),
+        DaemonRequest::ListSessions.into(),
+        DaemonRequest::Status.into(),
+        DaemonRequest::DeleteSession("main".into()).into(),
+        DaemonRequest::SetTrust { action, directory: root(), is_explicit: true }.into(),
+        DaemonRequest::ExistingFiles(vec![root()]).into(),
+        Topic::Sessions.into(),
+        Topic::Commands.into(),
+        Topic::Terminals.into(),
+        Topic::WindowInput(window).into(),
+        FileRequest::Open { directory: root(), path: root() }.into(),
+        FileRequest::Read { directory: root(), path: file() }.into(),
+        FileRequest::Preview(file(), 0).into(),
+        FileRequest::Save(Save { sudo: Some(bytes()), ..save.clone() }).into(),
+        FileRequest::Save(save).into(),
+        FileRequest::Agent(Root::Exactly(root()), AgentRequest::Buffers).into(),
+        FileRequest::Timeline(file(), TimelineRequest::Names).into(),
+        ProcessRequest::Run(run()).into(),
+        TerminalRequest::Open(run(), (80, 24)).into(),
+        TerminalRequest::Type(TERM, bytes()).into(),
+        CommandRequest::Run(submission).into(),
+        ToolRequest::Diagnostics.into(),
+        VersionRequest::List { path: file() }.into(),
+        FeedRequest::Received(0).into(),
     ]
 }
 
@@ -259,13 +199,13 @@ async fn errors(viewer: &mut Peer) -> Vec<ErrorCode> {
     }
 }
 
-async fn check_denied(viewer: &mut Peer, messages: &[ClientMessage], extensions: &[Request]) {
+async fn check_denied(viewer: &mut Peer, messages: &[ClientMessage], requests: &[Request]) {
     for message in messages {
         viewer.send(message).await;
         assert_eq!(errors(viewer).await, [ErrorCode::Denied], "{message:?}");
     }
-    for request in extensions {
-        viewer.send_extension(ID, request.clone()).await;
+    for request in requests {
+        viewer.send_request(ID, request.clone()).await;
         assert_eq!(errors(viewer).await, [ErrorCode::Denied], "{request:?}");
     }
 }
@@ -275,31 +215,24 @@ async fn every_kind_of_request_is_denied_or_only_looks() {
     use ClientMessage as M;
     let mut editor = Editor::open("one\n").await;
     editor.ui.sync().await;
-    let hashes = || query(Some("main"), Query::Hash(None));
+    let hashes = || query(Some("main"), Inspection::Hashes(SERVER));
     let before = editor.ui.peer.ask(hashes()).await.unwrap();
-    let (queries, shell) = (queries(&editor), shell_requests(&editor));
-    let (mut messages, mut extensions) = (denied_messages(&editor), denied_extensions(&editor));
-    for session in [None, Some("main")] {
-        messages.extend(queries.iter().map(|it| query(session, it.clone())));
+    let (inspections, to_tools) = (inspections(&editor), denied_to_tools(&editor));
+    let (messages, mut requests) = (denied_messages(&editor), denied_requests(&editor));
+    for session in [None, Some(label("main"))] {
+        let inspect = |it: &Inspection| Request::Inspect(session.clone(), it.clone());
+        requests.extend(inspections.iter().map(inspect));
     }
-    let to_tools = denied_to_tools(&editor);
-    extensions.extend(shell.iter().cloned().map(Request::Shell));
-    extensions.extend(to_tools.iter().cloned().map(Request::ToTool));
-    let (term, bytes, columns, rows) = (TERM, Bytes::from(b"x".to_vec()), 1, 1);
+    requests.extend(to_tools.iter().cloned().map(Request::from));
     let ignored = [
-        M::TermInput { term, bytes },
-        M::TermResize {
-            term,
-            columns,
-            rows,
-        },
+        M::tell(TerminalRequest::Resize(TERM, (1, 1))),
         M::Ack(Vec::new()),
     ];
 
     let mut viewer = editor.daemon.restricted("main").await;
     let joining = [M::Hello(greedy_hello()), M::Resync];
     for next in &joining {
-        check_denied(&mut viewer, &messages, &extensions).await;
+        check_denied(&mut viewer, &messages, &requests).await;
         for message in &ignored {
             viewer.send(message).await;
             assert_eq!(errors(&mut viewer).await, [], "{message:?}");
@@ -312,11 +245,11 @@ async fn every_kind_of_request_is_denied_or_only_looks() {
         PresenceRequest::Join(None),
         PresenceRequest::Move(Position::default()),
     ];
-    let mut allowed = vec![Request::OpenChannel, Request::ToTool(viewports[0].clone())];
+    let mut allowed = vec![Topic::ToolChannel.into(), viewports[0].clone().into()];
     allowed.extend(presence.iter().cloned().map(Request::Presence));
     for request in &allowed {
         viewer
-            .send_extension(RequestId::default(), request.clone())
+            .send_request(RequestId::default(), request.clone())
             .await;
         assert_eq!(errors(&mut viewer).await, [], "{request:?}");
     }
@@ -325,9 +258,8 @@ async fn every_kind_of_request_is_denied_or_only_looks() {
     assert_eq!(editor.ui.peer.ask(hashes()).await.unwrap(), before);
 
     check_complete::<M>(&[&messages, &ignored, &joining, &[M::Ping(1), M::Detach]]);
-    check_complete::<Request>(&[&extensions, &allowed]);
+    check_complete::<Request>(&[&requests, &allowed]);
     check_complete::<ToTool>(&[&to_tools, &viewports]);
     check_complete::<PresenceRequest>(&[&presence]);
-    check_complete::<Query>(&[&queries]);
-    check_complete::<ShellRequest>(&[&shell]);
+    check_complete::<Inspection>(&[&inspections]);
 }

@@ -4,9 +4,9 @@ use apex_config::settings::SETTINGS;
 use apex_replica::ids::{BufferId, NoticeId, RequestId, SERVER, Shard, ViewId};
 use apex_replica::model::entry::{BufferKind, BufferOp, ChainHash, MetaOp};
 use apex_replica::model::records::{RECENT_PATHS, Scope};
-use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::shell::ShellRequest;
-use apex_replica::protocol::v2::{ClientMessage, Run};
+use apex_replica::protocol::event::Topic;
+use apex_replica::protocol::request::{FileRequest, ProcessRequest, Request, TerminalRequest};
+use apex_replica::protocol::{ClientMessage, Run};
 use apex_replica::replica::buffers;
 use apex_replica::replica::private::errors_name;
 use apex_replica::replica::undo;
@@ -33,8 +33,11 @@ impl Editor {
         self.ui.insert(view, 0, "SECRET typed");
         undo::step(self.ui.node(), view, Direction::Back).unwrap();
         let path = self.daemon.write(&format!("SECRET{round}"), "SECRET too");
-        let (id, open) = (self.ui.client.next_request(), Request::OpenPrivate(path));
-        self.ui.peer.send_extension(id, open).await;
+        let (id, open) = (
+            self.ui.client.next_request(),
+            Request::File(FileRequest::OpenPrivate(path)),
+        );
+        self.ui.peer.send_request(id, open).await;
         self.ui.reply(id).await.unwrap();
 
         let node = self.ui.node();
@@ -64,7 +67,7 @@ impl Editor {
             text: "cannot save /SECRET".into(),
         };
         for op in [setting("tool.x.token"), setting("build.command"), notice] {
-            let message = |request| ClientMessage::MetaRequest { request, op };
+            let message = op;
             self.ui.ask(message).await.unwrap();
         }
         let run = |command: &str| Run {
@@ -74,20 +77,12 @@ impl Editor {
             environment: vec![("B".into(), SECRET.into())],
         };
         let (id, names) = (self.ui.client.next_request(), vec!["A".into()]);
-        let local = ShellRequest::SetVariables {
-            run: run("A=SECRET"),
-            names,
-        };
-        self.ui.peer.send_extension(id, Request::Shell(local)).await;
+        let local = ProcessRequest::SetVariables(run("A=SECRET"), names);
+        self.ui.peer.send_request(id, local).await;
         self.ui.reply(id).await.unwrap();
         self.ui.run("/", "TOKEN=SECRET true").await.unwrap();
         let (run, columns, rows) = (run("true SECRET"), 80, 24);
-        let term = |request| ClientMessage::TermNew {
-            request,
-            run,
-            columns,
-            rows,
-        };
+        let term = TerminalRequest::Open(run, (columns, rows));
         self.ui.ask(term).await.unwrap();
     }
 
@@ -131,7 +126,7 @@ async fn no_byte_that_a_viewer_receives_holds_a_secret() {
     let mut viewer = editor.daemon.viewer(greedy_hello()).await;
     viewer
         .peer
-        .send_extension(RequestId::new(900), Request::OpenChannel)
+        .send_request(RequestId::new(900), Request::Subscribe(Topic::ToolChannel))
         .await;
     viewer.join_presence().await;
     editor.ui.join_presence().await;

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use apex_replica::ids::{BufferId, GroupId, Millis};
 use apex_replica::model::comparison::Row;
 use apex_replica::model::state::State;
-use apex_replica::protocol::v2::extension::history::ChangeId;
+use apex_replica::protocol::history::ChangeId;
 use apex_replica::sort::{Gather, Sort};
 use apex_replica::text::{Span, Text};
 

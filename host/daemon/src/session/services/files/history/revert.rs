@@ -5,9 +5,9 @@ use apex_replica::model::buffer::Buffer;
 use apex_replica::model::buffer::history::Standing;
 use apex_replica::model::comparison::{Description, Mode};
 use apex_replica::model::state::State;
-use apex_replica::protocol::v2::extension::comparison::{Content, Show};
-use apex_replica::protocol::v2::extension::history::{ChangeId, Reversal};
-use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_replica::protocol::comparison::{Content, Show};
+use apex_replica::protocol::history::{ChangeId, Reversal};
+use apex_replica::protocol::{ErrorCode, ErrorMessage};
 use apex_replica::text::edit::{self, Splice};
 use apex_replica::text::{Text, diff};
 

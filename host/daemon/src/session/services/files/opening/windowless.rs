@@ -14,9 +14,9 @@ use apex_replica::limits::GRACE_UI_MS;
 use apex_replica::model::proposal::Change;
 use apex_replica::model::records::WINDOWLESS;
 use apex_replica::model::state::State;
-use apex_replica::protocol::v2::extension::TypedRequest;
-use apex_replica::protocol::v2::extension::typed::Opened;
-use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_replica::protocol::request::TypedFileRequest;
+use apex_replica::protocol::typed::Opened;
+use apex_replica::protocol::{ErrorCode, ErrorMessage};
 use apex_replica::replica::node::{Node, NodeError};
 use apex_replica::replica::{buffers, windows};
 
@@ -109,7 +109,7 @@ impl Windowless {
                 ctx.refuse(&client, ErrorCode::System, message);
             } else {
                 let is_new = false;
-                let answer = TypedRequest::load_file().encode(&Opened { buffer, is_new });
+                let answer = TypedFileRequest::load().encode(&Opened { buffer, is_new });
                 ctx.answer(&client, answer);
             }
         }
@@ -124,14 +124,14 @@ impl Windowless {
             let Some(id) = self.released.extract_if(.., is_loaded).next() else {
                 return;
             };
-            if let Some(buffer) = ctx.state().buffer(id)
+            if ctx.state().buffer(id).is_some()
                 && windows::window_of_buffer(ctx.authority.node(), id).is_none()
                 && self.held.values().all(|held| !held.contains(&id))
                 && !self.orphans.contains(&id)
                 && !comparisons::is_awaited(ctx, id)
                 && !self.is_unloading(id)
             {
-                let change = Change::unload(id, buffer.version());
+                let change = Change::Unload(id);
                 self.unloading.insert(ctx.propose(vec![change]), id);
             }
         }

@@ -9,7 +9,7 @@ use apex_replica::model::entry::BufferKind;
 use apex_replica::model::format::EolCounts;
 use apex_replica::model::records::{ENCODING, EOL, LATEST_MERGE, Setting, UNWRITABLE};
 use apex_replica::model::state::State;
-use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_replica::protocol::{ErrorCode, ErrorMessage};
 use apex_replica::text::edit::{self, Splice};
 use apex_replica::text::{Span, Text, diff, escaped_byte};
 use rustix::io::Errno;

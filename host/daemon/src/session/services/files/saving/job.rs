@@ -13,7 +13,7 @@ use apex_replica::model::entry::{BufferKind, SaveCause, Saved};
 use apex_replica::model::format::{self, Eol, EolCounts};
 use apex_replica::model::records::LATEST_MERGE;
 use apex_replica::model::state::State;
-use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_replica::protocol::{ErrorCode, ErrorMessage};
 use apex_replica::text::charset::{Charset, EncodeError, NonAscii};
 use apex_replica::text::lines::BOM;
 use apex_replica::text::name::quote;
@@ -83,15 +83,19 @@ enum JobError {
          latin1`), or use Put! to write it anyway"
     )]
     Mixed,
-    #[error("only part of it was loaded; Get reloads it, and `Put NAME` saves this part elsewhere")]
+    #[error(
+        "only part of it was loaded; `Get` reads the rest, and `Put NAME` saves this part elsewhere"
+    )]
     Incomplete,
     #[error("only that part would be left in the file; write the part to another file")]
     Part,
-    #[error("its directory does not exist; Put! creates {}", .0.display())]
+    #[error("its directory does not exist; `Put!` creates {}", .0.display())]
     NoDirectory(PathBuf),
-    #[error("it is already open as {0}; choose another name, or use Put! to overwrite it")]
+    #[error("it is already open as {0}; choose another name, or close that window")]
     AlreadyOpen(String),
-    #[error("its Merge was undone; Redo or Merge keeps the changes on disk, Put! overwrites them")]
+    #[error(
+        "its Merge was undone; `Redo` or `Merge` keeps the changes on disk, `Put!` overwrites them"
+    )]
     Unmerged,
     #[error("it was renamed or deleted on disk; `Put!` creates it again")]
     Gone,

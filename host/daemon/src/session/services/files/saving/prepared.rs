@@ -4,7 +4,7 @@ use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::{BufferKind, SaveCause};
 use apex_replica::model::records::Unwritable;
 use apex_replica::protocol::request::Save;
-use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_replica::protocol::{ErrorCode, ErrorMessage};
 
 use crate::channels::reply::Reply;
 use crate::session::context::Context;
@@ -57,7 +57,7 @@ impl Prepared {
         let path = paths::join(directory, request.path.as_deref().unwrap_or(name))
             .map_err(|error| ErrorMessage::new(ErrorCode::NotFound, error.to_string()))?;
         if loader.is_loading(id) {
-            let message = format!("{name} is still being read; try Put again when it has loaded");
+            let message = format!("{name} is still being read; save again when it has loaded");
             return fail(ErrorCode::Retry, message);
         }
         if let Some(at) = request.part.filter(|at| !at.fits(buffer.text().len())) {

@@ -1,7 +1,7 @@
 //! The completion menu and its documentation, in cells or in a page.
 
-use apex_replica::protocol::v2::extension::highlight::StyledSpan;
-use apex_replica::protocol::v2::extension::overlay::Completion;
+use apex_replica::protocol::highlight::StyledSpan;
+use apex_replica::protocol::overlay::Completion;
 
 use super::Menu;
 use crate::app::overlay::canvas::{self, add_dialog};
