@@ -75,8 +75,6 @@ pub enum Canary {
     IdleIgnored,
     /// A lease never moves to a typist.
     TypistIgnored,
-    /// A sharing UI gets its turn although an exclusive UI leads.
-    ExclusiveIgnored,
     /// A silent holder is not suspended when a UI waits for it.
     NeverSuspended,
     /// A transfer waits twice as long as it may.
@@ -126,7 +124,6 @@ impl Canary {
         Self::CursorStays,
         Self::IdleIgnored,
         Self::TypistIgnored,
-        Self::ExclusiveIgnored,
         Self::NeverSuspended,
         Self::DeadlineDoubled,
         Self::AllOrNothing,

@@ -149,6 +149,7 @@ impl Session {
         handle: SessionHandle,
     ) -> Self {
         let mut ctx = Context::new(authority, config.clock);
+        ctx.authority.measure_round_trips();
         let (daemon, is_new) = (&config.daemon, matches!(origin, Origin::New));
         let environments = daemon
             .environments
@@ -407,12 +408,6 @@ impl Session {
                 }
             }
             Input::Request(reply, Request::Inspect(_, what)) => self.inspect(reply, what),
-            Input::Request(reply, Request::Share) => {
-                if let Some(connection) = reply.connection() {
-                    ctx.authority.share(connection);
-                    ctx.authority.measure_round_trips();
-                }
-            }
             Input::Request(reply, Request::Feed(request)) => {
                 if let Some(connection) = reply.connection() {
                     ctx.clients.request_feed(now, connection, request);
@@ -632,7 +627,6 @@ impl Session {
             Request::Inspect(_, what) => self.inspect(reply, what),
             Request::Login(_)
             | Request::Interactive(_)
-            | Request::Share
             | Request::Restrict(_)
             | Request::Feed(_) => {
                 ctx.answer(&reply, Err(ErrorMessage::misplaced()));

@@ -147,5 +147,5 @@ fn the_largest_text_reaches_the_ui() {
     fs::write(&path, text + "x").unwrap();
     assert!(home.run(&compare).stderr.contains("larger than 16 MiB"));
     let refusal = home.run(&["window", "-w", &window, "exec", "Put"]).stderr;
-    assert!(refusal.ends_with("Put! overwrites it\n"), "{refusal}");
+    assert!(refusal.ends_with("choose `Get` or `Put!`\n"), "{refusal}");
 }

@@ -50,7 +50,7 @@ fn a_file_error_names_the_directory_at_fault() {
     home.ok(&["open", "plain"]);
     let window = home.window_id(&format!("{root}/plain"));
     for (command, expected) in [
-        ("Put new/deep/a", "Put! creates ROOT/new/deep"),
+        ("Put new/deep/a", "`Put!` creates ROOT/new/deep"),
         ("Put locked/a", "the directory ROOT/locked is not writable"),
         ("Put! locked/b/a", "ROOT/locked is not writable"),
         ("Put closed/b/a", "ROOT/closed cannot be entered"),

@@ -10,7 +10,7 @@
 use stateright::{Model, Property};
 
 use self::flaw::Flaw;
-use self::session::{Action, BUFFER, LEAD, Lease, Link, SHARDS, Session, UIS};
+use self::session::{Action, BUFFER, LEAD, Link, SHARDS, Session, UIS};
 
 pub mod flaw;
 pub mod session;
@@ -21,8 +21,6 @@ mod tests;
 /// The model.
 #[derive(Clone, Copy, Debug)]
 pub struct Sharing {
-    /// Whether the third UI is exclusive. The first two share.
-    pub has_exclusive: bool,
     /// The number of keys, commands, proposals, takeovers and attachments.
     pub inputs: u8,
     /// The number of freezes, disconnections and detachments.
@@ -43,12 +41,9 @@ impl Sharing {
             if session.link(ui) != Link::Responsive {
                 continue;
             }
-            if !session.is_exclusive(ui) {
-                actions.extend([Action::Act(ui, &[LEAD]), Action::Act(ui, SHARDS)]);
-            }
-            if session.is_exclusive(ui) || session.is_led_exclusively() {
-                actions.extend((session.leader() != Some(ui)).then_some(Action::TakeOver(ui)));
-            } else if session.requests.iter().all(|request| request.ui != ui) {
+            actions.extend([Action::Act(ui, &[LEAD]), Action::Act(ui, SHARDS)]);
+            actions.extend((session.leader() != Some(ui)).then_some(Action::TakeOver(ui)));
+            if session.requests.iter().all(|request| request.ui != ui) {
                 actions.push(Action::Command(ui));
             }
         }
@@ -60,7 +55,7 @@ impl Model for Sharing {
     type Action = Action;
 
     fn init_states(&self) -> Vec<Session> {
-        vec![Session::new(self.has_exclusive, self.flaw)]
+        vec![Session::new(self.flaw)]
     }
 
     fn actions(&self, session: &Session, actions: &mut Vec<Action>) {
@@ -96,9 +91,6 @@ impl Model for Sharing {
             Property::always("an active holder keeps its lease", |_, s: &Session| {
                 !s.past.is_active_holder_asked
             }),
-            Property::always("only a takeover ends exclusivity", |_, s: &Session| {
-                !s.past.is_exclusive_ui_asked
-            }),
             Property::always("a fault costs one deadline at most", |_, s: &Session| {
                 let waits = s.requests.iter().map(|request| request.waited);
                 let mut waits = waits.chain(s.proposal.map(|proposal| proposal.waited));
@@ -117,16 +109,8 @@ impl Model for Sharing {
                     .flat_map(|lease| [lease.holder, lease.waiter]);
                 parties.flatten().all(|ui| s.link(ui) != Link::Detached)
             }),
-            Property::always("an exclusive UI gets all or nothing", |_, s: &Session| {
-                let [lead, buffer] = s.leases.map(Lease::destination);
-                lead == buffer
-                    || ![lead, buffer]
-                        .iter()
-                        .flatten()
-                        .any(|ui| s.is_exclusive(*ui))
-            }),
             Property::always("the daemon leads only if no UI can", |_, s: &Session| {
-                let can_lead = |ui| s.link(ui) == Link::Responsive && !s.is_exclusive(ui);
+                let can_lead = |ui| s.link(ui) == Link::Responsive;
                 !UIS.into_iter().any(can_lead) || s.leases.iter().all(|l| l.holder.is_some())
             }),
             Property::sometimes("the lead moves without the buffer", |_, s: &Session| {

@@ -175,8 +175,8 @@ kinds! {
     StopClock "fault-stop-clock" 2;
 }
 
-/// The first seed whose world has sharing UIs. All UIs of the worlds before it are exclusive.
-pub const SHARED_SEED: u64 = 1_000_000_000;
+/// The first seed whose world has up to four UIs, which type in one file at the same time.
+pub const CROWDED_SEED: u64 = 1_000_000_000;
 /// The first seed whose users only edit the sections of one file.
 pub const MERGING_SEED: u64 = 2_000_000_000;
 
@@ -300,7 +300,7 @@ impl Plan {
         let mut streams = [1, 3, 7, 8].map(|part| Random::of(seed, part));
         let random = &mut streams[0];
         let is_calm = random.percent(10);
-        let ui_count = 2 + random.index(if seed < SHARED_SEED { 2 } else { 3 });
+        let ui_count = 2 + random.index(if seed < CROWDED_SEED { 2 } else { 3 });
         let tool_count = if seed < MERGING_SEED {
             random.index(3)
         } else {
@@ -328,7 +328,7 @@ impl Plan {
             .map(|i| random.below([40, 30, 10, 2][i]) + 1)
             .collect();
         // Each move of the lead makes many messages, and runs of keys are added.
-        let count = 30 + random.index(if seed < SHARED_SEED { 170 } else { 60 });
+        let count = 30 + random.index(if seed < CROWDED_SEED { 170 } else { 60 });
         let mut steps = Vec::with_capacity(count);
         let mut at_us = 100_000;
         for index in 0..count {
@@ -373,13 +373,6 @@ impl Plan {
 
     pub(crate) fn is_on(&self, kind: Kind) -> bool {
         self.kinds.contains(&kind)
-    }
-
-    /// Returns whether a UI process shares. Half of the shared worlds have exclusive UIs too.
-    pub(crate) fn shares(&self, process: u64) -> bool {
-        let is_mixed = Random::of(self.seed, 20).percent(50);
-        let is_exclusive = is_mixed && Random::of(self.seed, (1 << 44) + process).percent(30);
-        self.seed >= SHARED_SEED && !is_exclusive
     }
 
     /// Returns whether the daemon has a journal: where something can happen to it.
@@ -442,7 +435,7 @@ fn disk_steps(seed: u64, until_us: u64) -> Vec<(usize, Step)> {
 /// other decisions.
 fn key_steps(seed: u64, others: &[(usize, Step)]) -> Vec<(usize, Step)> {
     let (mut random, mut steps) = (Random::of(seed, 21), Vec::new());
-    let Some((_, last)) = others.last().filter(|_| seed >= SHARED_SEED) else {
+    let Some((_, last)) = others.last().filter(|_| seed >= CROWDED_SEED) else {
         return steps;
     };
     for _ in 0..random.range(1, 3) {

@@ -80,8 +80,6 @@ pub(crate) struct Process {
     pub(crate) slot: usize,
     pub(crate) kind: AttachmentKind,
     pub(crate) is_watcher: bool,
-    /// Whether it offers to share the session. Otherwise it acts like a released UI.
-    pub(crate) shares: bool,
     pub(crate) client: Client,
     pub(crate) link: ConnectionId,
     pub(crate) frozen_us: u64,
@@ -133,7 +131,6 @@ impl Process {
             slot,
             kind,
             is_watcher: takeover == Takeover::Watch,
-            shares: false,
             client: Client::new(hello),
             link,
             frozen_us: 0,

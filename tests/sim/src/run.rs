@@ -6,7 +6,7 @@ use std::panic::{self, AssertUnwindSafe};
 pub use crate::oracle::Failure;
 
 use crate::plan::Plan;
-pub use crate::plan::{Choice, Kind, MERGING_SEED, SHARED_SEED};
+pub use crate::plan::{CROWDED_SEED, Choice, Kind, MERGING_SEED};
 use crate::world::World;
 
 /// What came of a world.

@@ -3,7 +3,7 @@
 
 use apex_sim::canaries::{Canary, find};
 use apex_sim::is_long_run;
-use apex_sim::run::{MERGING_SEED, SHARED_SEED};
+use apex_sim::run::{CROWDED_SEED, MERGING_SEED};
 
 /// Most worlds that a short run has for one of them; a long run (`APEX_LONG`) looks for all.
 const SHORT_COUNT: u64 = 1500;
@@ -15,7 +15,7 @@ const HINTS: [(Canary, u64); 3] = [
     (Canary::CompactedUnsynced, 338),
     (Canary::NamesUnsynced, 794),
 ];
-/// Within how many worlds each is found. The others need UIs that share the session.
+/// Within how many worlds each is found. The others need crowded worlds.
 const LIMITS: [(Canary, u64); 30] = [
     (Canary::EpochNotCompared, 3000),
     (Canary::AckedEarly, 3),
@@ -57,7 +57,7 @@ fn every_known_bug_is_found() {
         "seed {EPOCH_SEED} no longer finds EpochNotCompared; pin the number of worlds that \
          `cargo xtask sim --canaries --seeds 10000` prints for it"
     );
-    let shared = || SHARED_SEED..SHARED_SEED + SHORT_COUNT;
+    let crowded = || CROWDED_SEED..CROWDED_SEED + SHORT_COUNT;
     let has_limit = |canary: &Canary| LIMITS.iter().any(|(own, _)| own == canary);
     for canary in Canary::ALL.iter().filter(|canary| !has_limit(canary)) {
         let seeds = match canary {
@@ -67,7 +67,7 @@ fn every_known_bug_is_found() {
             Canary::AllOrNothing | Canary::DeletionsLost | Canary::ArrivalIgnored => {
                 MERGING_SEED + 1..MERGING_SEED + SHORT_COUNT
             }
-            _ => shared(),
+            _ => crowded(),
         };
         let found = find(*canary, seeds);
         assert!(found.is_some(), "{canary:?} was not found");
@@ -77,8 +77,11 @@ fn every_known_bug_is_found() {
         Canary::DedupeSkipped,
         Canary::StaleApplied,
     ] {
-        let found = find(canary, shared());
-        assert!(found.is_some(), "{canary:?} was not found with sharing UIs");
+        let found = find(canary, crowded());
+        assert!(
+            found.is_some(),
+            "{canary:?} was not found in crowded worlds"
+        );
     }
     for (canary, limit) in LIMITS {
         if is_long_run() || limit <= SHORT_COUNT {

@@ -4,18 +4,18 @@ use std::collections::BTreeMap;
 use std::thread;
 
 use apex_sim::cases::Case;
-use apex_sim::run::{Choice, Kind, MERGING_SEED, Report, SHARED_SEED, run};
+use apex_sim::run::{CROWDED_SEED, Choice, Kind, MERGING_SEED, Report, run};
 
 /// How many worlds a test run has. They are enough for every kind of fault to occur.
 const SEED_COUNT: u64 = 200;
-/// How many more have sharing UIs. Each takes as long as two others.
-const SHARED_COUNT: u64 = 150;
+/// How many more are crowded.
+const CROWDED_COUNT: u64 = 150;
 /// How many more have a file with sections.
 const MERGING_COUNT: u64 = 200;
 
 #[test]
 fn the_same_seed_is_the_same_world() {
-    for seed in (1..=20).chain(SHARED_SEED..SHARED_SEED + 8) {
+    for seed in (1..=20).chain(CROWDED_SEED..CROWDED_SEED + 8) {
         let (one, two) = (
             run(seed, &Choice::default(), false),
             run(seed, &Choice::default(), true),
@@ -42,7 +42,7 @@ fn worlds_that_failed_once_hold() {
 #[test]
 fn worlds_hold() {
     let part = |from: u64| -> Vec<Report> {
-        let seeds = (1..=SEED_COUNT).chain(SHARED_SEED..SHARED_SEED + SHARED_COUNT);
+        let seeds = (1..=SEED_COUNT).chain(CROWDED_SEED..CROWDED_SEED + CROWDED_COUNT);
         let seeds = seeds.chain(MERGING_SEED + 1..MERGING_SEED + MERGING_COUNT);
         let seeds = seeds.skip(usize::try_from(from).unwrap());
         let reports = seeds

@@ -147,11 +147,11 @@ mod tests {
     fn no_frame_of_the_client_precedes_the_first_request() {
         let passed = |input: &[u8]| {
             let mut output = Vec::new();
-            let result = pass_preamble(input, &mut output, Request::Share);
+            let result = pass_preamble(input, &mut output, Request::Active(None));
             (result.is_ok(), output)
         };
         let preamble = Preamble::new("test").encode();
-        let first = ClientMessage::tell(Request::Share);
+        let first = ClientMessage::tell(Request::Active(None));
         let expected = [&preamble[..], &encode_client(&first), b"rest"].concat();
         assert_eq!(passed(&[&preamble[..], b"rest"].concat()), (true, expected));
         let late = [&vec![b'x'; 2 * READ_LEN][..], &preamble].concat();

@@ -235,8 +235,6 @@ impl App {
     /// Sends the first messages of a connection.
     fn connect(&mut self) {
         let ws = &mut self.ws;
-        ws.effects
-            .push(Effect::Send(ClientMessage::tell(Request::Share)));
         self.feed.connect(self.router.opening());
         if ws.session.is_attached() {
             let hello = self.rejoin();

@@ -10,7 +10,6 @@ use apex_replica::model::buffer::{Buffer, View};
 use apex_replica::model::preset;
 use apex_replica::model::state::State;
 use apex_replica::model::term::Term;
-use apex_replica::protocol::{ClientMessage, Takeover};
 use apex_replica::replica::authority::{Authority, Output};
 use apex_replica::replica::client::Client;
 use apex_replica::replica::feed::NOT_ARRIVED;
@@ -144,18 +143,9 @@ impl<'a> Env<'a> {
         let Driver::Client(client) = &self.driver else {
             return false;
         };
-        client.is_sharing()
+        client.can_lead()
             && sharing::uis(self.state()).nth(1).is_some()
             && client.is_ahead_in(shard)
-    }
-
-    /// Returns whether the UI was started only to watch.
-    pub(super) fn is_watcher(&self) -> bool {
-        let Driver::Client(client) = &self.driver else {
-            return false;
-        };
-        matches!(client.hello(), ClientMessage::Hello(hello) if hello.takeover == Takeover::Watch)
-            || self.node().attachment().is_viewer()
     }
 
     pub(super) fn is_leading(&self) -> bool {
@@ -167,7 +157,7 @@ impl<'a> Env<'a> {
 
     /// Returns whether the driver leads, or can have the lead whenever it needs it.
     pub(super) fn can_lead(&self) -> bool {
-        self.is_leading() || matches!(&self.driver, Driver::Client(client) if client.is_sharing())
+        self.is_leading() || matches!(&self.driver, Driver::Client(client) if client.can_lead())
     }
 
     /// Returns whether a command should wait for the lead, or for other UIs to release `shards`.

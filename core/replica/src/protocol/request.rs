@@ -50,8 +50,6 @@ pub enum Request {
     Login(Login),
     /// Says, before `Hello`, that the user started this UI in a directory. There is no reply.
     Interactive(String),
-    /// Says, before `Hello`, that this UI shares the session. There is no reply.
-    Share,
     /// Says that a sharing UI's user has acted, with this buffer focused. There is no reply.
     Active(Option<BufferId>),
     /// Before `Hello`, makes the client a [viewer](crate::replica::viewer) of an existing session,

@@ -33,7 +33,6 @@ impl Request {
             Self::Presence(PresenceRequest::Join(_) | PresenceRequest::Move(_)) => Sender::Viewer,
             Self::Login(_)
             | Self::Interactive(_)
-            | Self::Share
             | Self::Active(_)
             | Self::Restrict(_)
             | Self::Daemon(_)

@@ -666,7 +666,7 @@ impl Authority {
         }
         if shards.is_empty() {
             self.take_over(now, from, is_steal);
-        } else if self.shares(from) && !is_steal {
+        } else if !is_steal {
             self.turns.request(from, shards.iter().copied());
         } else {
             self.change_leases(now, |leases| {

@@ -89,6 +89,7 @@ use crate::protocol::feed::{self, DELIVERY, Inventory};
 use crate::protocol::{
     ClientMessage, ErrorCode, ErrorMessage, Hello, Resumed, ServerMessage, ShardHash, Welcome,
 };
+use crate::replica::sharing::shares;
 use crate::text::edit::Splice;
 
 /// One attachment's side of the protocol. Methods that take `out` append the messages to send.
@@ -165,23 +166,18 @@ impl Client {
         self.valid_node().is_some_and(|n| n.leads(Shard::Layout))
     }
 
-    /// Returns whether this UI shares the session, and so gets any lease when it needs it.
-    #[must_use]
-    pub fn is_sharing(&self) -> bool {
-        self.node().is_some_and(sharing::is_sharing)
-    }
-
     /// Returns whether this UI leads the session, or can have the lead whenever it needs it.
     #[must_use]
     pub fn can_lead(&self) -> bool {
-        self.is_leading() || self.is_sharing()
+        self.node()
+            .is_some_and(|node| shares(&node.state, node.attachment))
     }
 
     /// Returns whether a command should wait for the lead, or for other UIs to release `shards`.
     #[must_use]
     pub fn awaits_lead(&self, shards: &[Shard]) -> bool {
         let has_lead = |node| sharing::has_lead(node, shards);
-        self.is_sharing() && !self.is_disconnected() && !self.valid_node().is_some_and(has_lead)
+        self.can_lead() && !self.is_disconnected() && !self.valid_node().is_some_and(has_lead)
     }
 
     /// Returns a sharing UI's request for leases, unless they are on their way. The layout stands

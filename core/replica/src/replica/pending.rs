@@ -582,12 +582,12 @@ impl<T: Task> Pending<T> {
         buffer: BufferId,
         out: &mut Vec<ClientMessage>,
     ) {
-        if client.is_sharing() {
+        if client.can_lead() {
             out.extend(client.request_leases(&[Shard::Buffer(buffer)]));
         }
         if self.requested.insert(buffer) {
             self.notices.push(Notice::AwaitingLease(buffer));
-            if !client.is_disconnected() && !client.is_sharing() {
+            if !client.is_disconnected() && !client.can_lead() {
                 client.flush(out);
                 let (shards, steal) = (vec![Shard::Buffer(buffer)], false);
                 out.push(ClientMessage::LeaseRequest { shards, steal });

@@ -112,9 +112,8 @@ pub(super) fn add(
     Ok(())
 }
 
-/// Returns as many strokes as fit into one proposal. `is_sticky` says whether the leader keeps a
-/// stroke next to the text that it continues.
-pub(super) fn batch(node: &mut Node, id: BufferId, is_sticky: bool) -> Option<Batch> {
+/// Returns as many strokes as fit into one proposal.
+pub(super) fn batch(node: &mut Node, id: BufferId) -> Option<Batch> {
     let mut strokes = core::mem::take(&mut node.drafts.projection_mut(id)?.patch.strokes);
     renew_groups(node, &mut strokes);
     let base = node.version_of(id);
@@ -127,7 +126,6 @@ pub(super) fn batch(node: &mut Node, id: BufferId, is_sticky: bool) -> Option<Ba
         if is_full && batch.stroke_count > 0 {
             break;
         }
-        stroke.joining.is_continued &= is_sticky;
         batch.changes.extend(stroke.changes(id, base));
         batch.stroke_count += 1;
         batch.step_count += stroke.step_count;

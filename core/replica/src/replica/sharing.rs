@@ -1,10 +1,9 @@
 //! Which UIs share a session, and which shards move with its lead. The daemon and its clients must
 //! agree on both.
 //!
-//! A sharing UI leaves the other sharing UIs their buffers. Any other UI is exclusive: it takes
-//! over every lease, and the others wait until it leaves or is taken over.
+//! Every UI shares, except a watcher or a viewer. Each leaves the others their buffers.
 
-use crate::ids::{AttachmentId, SERVER, Shard};
+use crate::ids::{AttachmentId, Shard};
 use crate::model::buffer::Buffer;
 use crate::model::entry::BufferKind;
 use crate::model::records::SHARING_UI;
@@ -19,11 +18,6 @@ pub fn shares(state: &State, id: AttachmentId) -> bool {
 /// Returns the sharing UIs, including disconnected ones.
 pub fn uis(state: &State) -> impl Iterator<Item = AttachmentId> {
     SHARING_UI.members(state.meta()).map(|(id, _)| id)
-}
-
-/// Returns whether a sharing UI can have the lead from this attachment without a takeover.
-pub(super) fn yields_lead(state: &State, leader: AttachmentId) -> bool {
-    leader == SERVER || shares(state, leader)
 }
 
 /// How a shard's lease follows the lead.

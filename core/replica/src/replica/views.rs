@@ -201,7 +201,7 @@ impl Views {
         if let Some(node) = client.node() {
             self.update(node);
             self.forget_placeholders(node);
-            let has_company = client.is_sharing() && sharing::uis(node.state()).nth(1).is_some();
+            let has_company = client.can_lead() && sharing::uis(node.state()).nth(1).is_some();
             if has_company || self.active.len() < self.local.len() {
                 let moved = moved_leases(&message);
                 self.wake(node, &message, moved.as_deref());

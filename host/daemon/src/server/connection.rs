@@ -99,7 +99,6 @@ pub(crate) async fn serve(stream: UnixStream, daemon: DaemonHandle) {
         frames: Frames::default(),
         has_frame: false,
         last_heartbeat: None,
-        sharing: None,
         feed: None,
         caller: None,
         session: None,
@@ -160,8 +159,6 @@ struct Connection<'a> {
     has_frame: bool,
     /// Set once the client has asked for heartbeats.
     last_heartbeat: Option<Instant>,
-    /// The request by which a UI has offered to share the session that it will attach to.
-    sharing: Option<Reply>,
     /// The request by which a remote UI has asked for a feed.
     feed: Option<(Reply, Request)>,
     caller: Option<Caller>,
@@ -361,9 +358,6 @@ impl Connection<'_> {
         if let Some(caller) = self.caller.filter(|it| it.session == session.id) {
             session.send(Input::Caller(self.id, caller)).await?;
         }
-        if let Some(reply) = self.sharing.take() {
-            session.send(Input::Request(reply, Request::Share)).await?;
-        }
         if let Some((reply, request)) = self.feed.take() {
             session.send(Input::Request(reply, request)).await?;
         }
@@ -383,7 +377,6 @@ impl Connection<'_> {
             Request::Interactive(directory) => {
                 self.origin.directory = Some(project::resolve(&path_of(&directory)));
             }
-            Request::Share => self.sharing = Some(reply),
             Request::Feed(_) if self.session.is_none() => self.feed = Some((reply, request)),
             Request::Daemon(request) => self.daemon.request(reply, request).await,
             Request::Subscribe(Topic::Sessions) => {

@@ -308,7 +308,7 @@ mod tests {
         let time = path.metadata().unwrap().modified().unwrap();
         let file = File::options().write(true).open(dir.write("a", "two\n"));
         file.unwrap().set_modified(time).unwrap();
-        assert_fails(check(), "Put! overwrites");
+        assert_fails(check(), "choose `Get` or `Put!`");
 
         dir.write("a", "one\n");
         check().unwrap();

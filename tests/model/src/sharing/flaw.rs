@@ -15,10 +15,6 @@ pub enum Flaw {
     CommandReplaced,
     /// A lease whose requester has left goes to the leading UI.
     ReleasedToLeader,
-    /// Activity moves leases while an exclusive UI leads.
-    ExclusiveIgnored,
-    /// A sharing UI inherits the lead although an exclusive UI still holds the buffer.
-    TakeoverLeftHalf,
     /// A silent holder is never suspended.
     NeverSuspended,
     /// A holder that misses a transfer's deadline keeps its other leases.

@@ -88,7 +88,7 @@ pub struct Request {
 /// An atomic proposal that has no outcome yet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Proposal {
-    /// The ticks that it has waited, except for an exclusive leader.
+    /// The ticks that it has waited.
     pub waited: u8,
     /// How often its shards were gathered since anything but a release happened.
     pub gatherings: u8,
@@ -104,8 +104,6 @@ pub struct Past {
     pub faults: u8,
     /// Whether a lease was politely taken from a UI that was using it.
     pub is_active_holder_asked: bool,
-    /// Whether an exclusive UI lost a lease without a takeover.
-    pub is_exclusive_ui_asked: bool,
     /// Whether a request was forgotten although its UI could have led.
     pub is_command_dropped: bool,
     /// The ticks until each UI's user is really idle in each shard.
@@ -127,7 +125,6 @@ pub struct Session {
     suspended: [bool; 3],
     /// The UIs, most recently active first.
     recent: [Ui; 3],
-    has_exclusive: bool,
     flaw: Option<Flaw>,
 }
 
@@ -150,7 +147,7 @@ impl Lease {
 /// Queries.
 impl Session {
     /// Returns a session in which UI 0 holds everything, UI 1 is attached and UI 2 is not.
-    pub fn new(has_exclusive: bool, flaw: Option<Flaw>) -> Self {
+    pub fn new(flaw: Option<Flaw>) -> Self {
         let lease = Lease {
             holder: Some(0),
             waiter: None,
@@ -165,7 +162,6 @@ impl Session {
             links: [Link::Responsive, Link::Responsive, Link::Detached],
             suspended: [false; 3],
             recent: UIS,
-            has_exclusive,
             flaw,
         }
     }
@@ -175,19 +171,9 @@ impl Session {
         self.links[usize::from(ui)]
     }
 
-    /// Returns whether a UI is of the generation that takes every lease.
-    pub const fn is_exclusive(&self, ui: Ui) -> bool {
-        self.has_exclusive && ui == 2
-    }
-
     /// Returns the UI that has the lead or is about to get it.
     pub fn leader(&self) -> Option<Ui> {
         self.leases[LEAD].destination()
-    }
-
-    /// Returns whether the leading UI is exclusive.
-    pub fn is_led_exclusively(&self) -> bool {
-        self.leader().is_some_and(|ui| self.is_exclusive(ui))
     }
 
     /// Returns whether a responsive holder has been asked for a shard.
@@ -217,7 +203,6 @@ impl Session {
     /// Returns whether a UI may be given a lease that it has not asked for.
     fn is_available(&self, ui: Ui, despite_suspension: Flaw) -> bool {
         matches!(self.link(ui), Link::Responsive | Link::Frozen)
-            && !self.is_exclusive(ui)
             && (!self.suspended[usize::from(ui)] || self.has(despite_suspension))
     }
 
@@ -284,19 +269,16 @@ impl Session {
 
     fn attach(&mut self, ui: Ui) {
         self.links[usize::from(ui)] = Link::Responsive;
-        if self.is_exclusive(ui) || self.is_led_exclusively() {
-            return self.take_over(ui);
-        }
         self.request(ui, &[LEAD]);
         if self.leases[BUFFER].holder.is_none() || self.has(Flaw::AttachTakesAll) {
             self.transfer(BUFFER, ui, Cause::Polite);
         }
     }
 
-    /// Moves everything to one UI. Waiting commands are refused, because their UIs are displaced.
+    /// Moves everything to one UI. The other UIs ask again for what they need.
     fn take_over(&mut self, ui: Ui) {
         self.requests.clear();
-        self.record_activity(ui, SHARDS, !self.is_exclusive(ui));
+        self.record_activity(ui, SHARDS, true);
         for &shard in SHARDS {
             self.transfer(shard, ui, Cause::Takeover);
         }
@@ -320,7 +302,7 @@ impl Session {
     fn wake(&mut self, ui: Ui) {
         self.links[usize::from(ui)] = Link::Responsive;
         let was_suspended = std::mem::take(&mut self.suspended[usize::from(ui)]);
-        if self.is_exclusive(ui) || self.has(Flaw::NotReturned) {
+        if self.has(Flaw::NotReturned) {
             return;
         }
         let takes_all = was_suspended && self.has(Flaw::ReturnedFromAnyone);
@@ -334,9 +316,8 @@ impl Session {
     /// Reclaims the leases that were not released, and suspends the UIs that kept anybody waiting.
     fn tick(&mut self) {
         let mut silent: Vec<Ui> = self.deciders().into_iter().flatten().collect();
-        let is_excused = silent.iter().any(|ui| self.is_exclusive(*ui));
         if let Some(proposal) = &mut self.proposal {
-            proposal.waited += u8::from(!is_excused);
+            proposal.waited += 1;
         }
         for request in &mut self.requests {
             request.waited += 1;
@@ -351,7 +332,9 @@ impl Session {
             }
             self.complete_transfer(shard);
         }
-        silent.retain(|ui| !self.is_exclusive(*ui) && !self.has(Flaw::NeverSuspended));
+        if self.has(Flaw::NeverSuspended) {
+            silent.clear();
+        }
         for &ui in &silent {
             self.suspended[usize::from(ui)] = true;
         }
@@ -394,9 +377,6 @@ impl Session {
     }
 
     fn follow_typists(&mut self) {
-        if self.is_led_exclusively() && !self.has(Flaw::ExclusiveIgnored) {
-            return;
-        }
         for &shard in SHARDS {
             let lease = self.leases[shard];
             let is_idle = lease
@@ -415,7 +395,6 @@ impl Session {
     /// Gives away the leases of a UI that has detached or is suspended, and cancels its requests.
     fn pass_on(&mut self, ui: Ui) {
         self.requests.retain(|request| request.ui != ui);
-        let was_leading = self.leader() == Some(ui);
         let mut cancelled = Vec::new();
         for (shard, lease) in self.leases.iter_mut().enumerate() {
             if lease.holder == Some(ui) {
@@ -424,12 +403,6 @@ impl Session {
                 lease.waiter = lease.holder;
                 cancelled.push(shard);
             }
-        }
-        let holders = cancelled.iter().filter_map(|s| self.leases[*s].holder);
-        let previous = holders.into_iter().find(|ui| self.is_exclusive(*ui));
-        let previous = previous.filter(|_| !self.has(Flaw::TakeoverLeftHalf));
-        if let Some(previous) = previous.filter(|_| was_leading) {
-            return self.take_over(previous);
         }
         let can_inherit = |heir: &Ui| *heir != ui && self.is_available(*heir, Flaw::SuspendedHeir);
         let heir = self.recent.into_iter().find(can_inherit);
@@ -440,9 +413,7 @@ impl Session {
                 let usable = |ui: &Ui| self.is_available(*ui, Flaw::SuspendedHeir);
                 self.leases[shard].holder = leader.filter(usable).or(heir);
             } else if let Some(leader) = leader.filter(|_| cancelled.contains(&shard)) {
-                if previous.is_some() {
-                    self.transfer(shard, leader, Cause::Takeover);
-                } else if self.has(Flaw::ReleasedToLeader) {
+                if self.has(Flaw::ReleasedToLeader) {
                     self.transfer(shard, leader, Cause::Polite);
                 }
             }
@@ -457,9 +428,7 @@ impl Session {
         }
         if let Some(from) = lease.destination() {
             let is_active = self.past.active[shard][usize::from(from)] > 0;
-            self.past.is_exclusive_ui_asked |= self.is_exclusive(from) && cause != Cause::Takeover;
-            self.past.is_active_holder_asked |=
-                is_active && cause == Cause::Polite && !self.is_exclusive(from);
+            self.past.is_active_holder_asked |= is_active && cause == Cause::Polite;
         }
         self.leases[shard].waiter = Some(to);
         if lease

@@ -10,11 +10,10 @@ use crate::tests::is_long;
 #[test]
 fn the_rules_of_sharing_hold_in_every_state() {
     let mut seen = BTreeMap::new();
-    let long = [(false, 4, 3), (true, 4, 3)];
-    let short = [(false, 3, 1), (true, 3, 1), (false, 2, 2), (true, 2, 2)];
-    for &(has_exclusive, inputs, faults) in if is_long() { &long[..] } else { &short } {
+    let long = [(4, 3)];
+    let short = [(3, 1), (2, 2)];
+    for &(inputs, faults) in if is_long() { &long[..] } else { &short } {
         let model = Sharing {
-            has_exclusive,
             inputs,
             faults,
             flaw: None,
@@ -53,18 +52,6 @@ fn each_broken_rule_of_sharing_is_found() {
             "gathered shards stay together",
         ),
         (Flaw::CommandReplaced, 2, 0, "every command gets its leases"),
-        (
-            Flaw::ExclusiveIgnored,
-            2,
-            0,
-            "only a takeover ends exclusivity",
-        ),
-        (
-            Flaw::TakeoverLeftHalf,
-            2,
-            1,
-            "an exclusive UI gets all or nothing",
-        ),
         (Flaw::NeverSuspended, 1, 1, late),
         (Flaw::MissedDeadlineForgiven, 2, 1, late),
         (Flaw::SuspendedHeir, 1, 2, late),
@@ -73,7 +60,6 @@ fn each_broken_rule_of_sharing_is_found() {
         (Flaw::NoHeir, 0, 1, unled),
     ] {
         let model = Sharing {
-            has_exclusive: matches!(flaw, Flaw::ExclusiveIgnored | Flaw::TakeoverLeftHalf),
             inputs,
             faults,
             flaw: Some(flaw),

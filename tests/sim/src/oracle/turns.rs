@@ -1,8 +1,7 @@
 //! When leases move between UIs, and how long anybody waits for one.
 //!
-//! 1. A sharing UI is not asked for a file that it was just active in, and an exclusive UI is not
-//!    asked for anything, unless somebody needs the shard at once.
-//! 2. A transfer ends by its deadline, and so does a UI's wait for a silent sharing holder.
+//! 1. A UI is not asked for a file that it was just active in, unless somebody needs it at once.
+//! 2. A transfer ends by its deadline, and so does a UI's wait for a silent holder.
 //! 3. In the end, a file is with the UI that was active in it last.
 //!
 //! All times are those of the daemon's clock.
@@ -18,7 +17,6 @@ use apex_core::model::proposal::{Change, Proposal};
 use super::failure::{Failure, hold};
 
 const STAYS: &str = "an active holder keeps its lease";
-const EXCLUSIVE: &str = "only a takeover displaces an exclusive UI";
 const DEADLINE: &str = "nobody waits beyond the deadline";
 const FOLLOWS: &str = "a lease follows the typist";
 
@@ -27,11 +25,10 @@ const SLACK_MS: u64 = 2;
 
 #[derive(Debug, Default)]
 pub(crate) struct Turns {
-    /// Whether each UI shares.
-    uis: BTreeMap<AttachmentId, bool>,
+    uis: BTreeSet<AttachmentId>,
     holders: BTreeMap<Shard, AttachmentId>,
     files: BTreeSet<Shard>,
-    /// Each sharing UI's latest report, the newest last.
+    /// Each UI's latest report, the newest last.
     activities: Vec<(AttachmentId, Option<BufferId>, Millis)>,
     /// The requests that have not led to a transfer yet. A UI's can be queued behind its own.
     requests: Vec<(AttachmentId, Shard)>,
@@ -49,8 +46,8 @@ pub(crate) struct Turns {
 impl Turns {
     /// Notes a UI's hello. It has not been active on this connection. When a new one joins, the
     /// daemon may take the logged focus for the other's place, and simulated users rarely log it.
-    pub(crate) fn greet(&mut self, ui: AttachmentId, shares: bool, joins: bool) {
-        self.uis.insert(ui, shares);
+    pub(crate) fn greet(&mut self, ui: AttachmentId, joins: bool) {
+        self.uis.insert(ui);
         self.doubt_activity(ui);
         if joins {
             self.activities.clear();
@@ -91,11 +88,6 @@ impl Turns {
         }
     }
 
-    /// Returns whether a UI that attaches now has nobody to share with.
-    pub(crate) fn is_takeover(&self, ui: AttachmentId, leader: Option<AttachmentId>) -> bool {
-        !self.shares(ui) || leader.is_some_and(|leader| !self.shares(leader))
-    }
-
     pub(crate) fn propose(&mut self, proposal: &Proposal) {
         let buffers = proposal.changes.iter().map(Change::buffer);
         let buffers: BTreeSet<Option<BufferId>> = buffers.collect();
@@ -109,8 +101,8 @@ impl Turns {
     pub(crate) fn route(&mut self, now: Millis, holder: AttachmentId, proposal: &Proposal) {
         let author = proposal.author;
         if let Some(Change::Edit { buffer, .. }) = proposal.changes.first()
-            && self.shares(holder)
-            && self.uis.contains_key(&author)
+            && self.uis.contains(&holder)
+            && self.uis.contains(&author)
             && author != holder
         {
             let wait = self.silent.entry((holder, Shard::Buffer(*buffer)));
@@ -138,10 +130,6 @@ impl Turns {
         self.transfers.clear();
         self.silent.clear();
     }
-
-    fn shares(&self, ui: AttachmentId) -> bool {
-        self.uis.get(&ui) == Some(&true)
-    }
 }
 
 /// Checks.
@@ -155,7 +143,7 @@ impl Turns {
                     ..
                 }) => _ = self.files.insert(record.shard),
                 Op::Meta(MetaOp::ShardNew(shard)) => _ = created.insert(*shard),
-                Op::Meta(MetaOp::LeaseRequest { shard, by }) if self.uis.contains_key(by) => {
+                Op::Meta(MetaOp::LeaseRequest { shard, by }) if self.uis.contains(by) => {
                     // A shard that is created during a transfer joins it.
                     if !created.contains(shard) {
                         self.check_request(now, *shard, *by)?;
@@ -209,9 +197,6 @@ impl Turns {
             return Ok(());
         };
         let words = || format!("{holder} is asked for {shard} on behalf of {by}");
-        let leads = self.holders.get(&Shard::Layout) == Some(holder);
-        let is_exclusive = self.uis.get(holder) == Some(&false);
-        hold(!(is_exclusive && leads), EXCLUSIVE, words)?;
         let is_active = self.activities.iter().any(|(ui, buffer, at)| {
             ui == holder && buffer.map(Shard::Buffer) == Some(shard) && now < at.after(IDLE_MS)
         });
@@ -233,10 +218,10 @@ impl Turns {
 
     /// Checks the leases once nothing is under way.
     pub(crate) fn end(&self) -> Result<(), Failure> {
-        let sharing_holder = |shard| self.holders.get(&shard).filter(|ui| self.shares(**ui));
+        let holding_ui = |shard| self.holders.get(&shard).filter(|ui| self.uis.contains(ui));
         if let Some((ui, Some(buffer), _)) = self.activities.last()
-            && sharing_holder(Shard::Layout).is_some()
-            && let Some(holder) = sharing_holder(Shard::Buffer(*buffer))
+            && holding_ui(Shard::Layout).is_some()
+            && let Some(holder) = holding_ui(Shard::Buffer(*buffer))
         {
             return hold(holder == ui, FOLLOWS, || {
                 format!("{ui} was last in buffer {buffer}, which {holder} holds")

@@ -52,10 +52,9 @@ impl World {
         let secret = Secret(uuid::Uuid::from_u128(u128::from(id.raw()) + 77));
         let now = self.clock.at(self.now_us);
         let mut out = Vec::new();
-        let leader = self.authority.leading_ui();
         self.authority
             .replicate(now, (id, secret), message.clone(), &mut out);
-        self.note_turns(id, message, leader);
+        self.note_turns(id, message);
         let known = self.authority.attachment_of(id);
         if let Some(resume) = resume.filter(|resume| Some(resume.attachment) == known) {
             // Who comes back is what it was, whatever it says.

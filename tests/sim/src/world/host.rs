@@ -38,9 +38,6 @@ impl World {
 
     /// Serves a client's request if its attachment may make it, as a session does.
     pub(super) fn admit(&mut self, connection: ConnectionId, id: RequestId, request: Request) {
-        if matches!(request, Request::Share) {
-            return self.authority.share(connection);
-        }
         let Some(attachment) = self.authority.attachment_of(connection) else {
             return;
         };

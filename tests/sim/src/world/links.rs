@@ -29,9 +29,8 @@ impl World {
         let clock = self.clock_of(id);
         let mut process = Process::new((id, slot, clock), link, kind, takeover);
         self.slots[slot] = Some(id);
-        process.shares = kind == AttachmentKind::Ui && self.plan.shares(id);
         let hello = process.client.hello();
-        self.greet(&mut process, hello);
+        self.say(&mut process, vec![hello]);
         self.processes.insert(id, process);
     }
 

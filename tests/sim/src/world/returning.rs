@@ -72,7 +72,7 @@ impl World {
             process.link = link;
             process.is_back = true;
             let hello = process.client.rejoin();
-            world.greet(process, hello);
+            world.say(process, vec![hello]);
         });
         let mut random = self.random_of(link, 2);
         if !self.is_calm && random.percent(25) {

@@ -1,6 +1,6 @@
 //! Sharing UIs: they report activity, and queue each command until they have the lead.
 
-use apex_core::ids::{AttachmentId, ConnectionId, ViewId};
+use apex_core::ids::{ConnectionId, ViewId};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::{AttachmentKind, BufferKind};
 use apex_core::protocol::request::Request;
@@ -15,14 +15,6 @@ use crate::process::{Input, Process};
 use crate::random::Random;
 
 impl World {
-    /// Sends a process's hello, after its offer to share if it makes one.
-    pub(super) fn greet(&mut self, process: &mut Process, hello: ClientMessage) {
-        if process.shares {
-            self.send_request(process, Request::Share);
-        }
-        self.say(process, vec![hello]);
-    }
-
     /// Does what a user has decided to, and reports that as activity.
     pub(super) fn act_and_report(
         &mut self,
@@ -39,13 +31,13 @@ impl World {
                 edited == Ok(true)
             }
             Kind::Key => self.press_key(process, random),
-            _ if kind.is_command() && process.client.is_sharing() => {
+            _ if kind.is_command() && process.client.can_lead() => {
                 self.queue_command(process, kind, random)
             }
             _ => self.act(process, kind, random),
         };
         if let Some(node) = process.client.node()
-            && process.client.is_sharing()
+            && process.client.can_lead()
             && !process.client.is_disconnected()
             && sharing::uis(node.state()).nth(1).is_some()
         {
@@ -93,12 +85,7 @@ impl World {
     }
 
     /// Tells the oracle what the daemon has made of a message, before its entries are published.
-    pub(super) fn note_turns(
-        &mut self,
-        connection: ConnectionId,
-        message: &ClientMessage,
-        leader: Option<AttachmentId>,
-    ) {
+    pub(super) fn note_turns(&mut self, connection: ConnectionId, message: &ClientMessage) {
         let Some((from, link)) = self
             .authority
             .attachment_of(connection)
@@ -114,11 +101,7 @@ impl World {
             ClientMessage::Hello(hello) => {
                 let is_new = hello.resume.as_ref().is_none_or(|it| it.attachment != from);
                 let joins = is_new && hello.takeover != Takeover::Watch;
-                turns.greet(from, self.plan.shares(link.process), joins);
-                let leads = self.authority.leading_ui() == Some(from);
-                if joins && leads && turns.is_takeover(from, leader) {
-                    turns.set_taker(Some(from));
-                }
+                turns.greet(from, joins);
             }
             ClientMessage::LeaseRequest { shards, .. } if shards.is_empty() => {
                 turns.set_taker(Some(from));

@@ -23,9 +23,7 @@ impl World {
         text: &str,
     ) -> bool {
         let keys = Input::Keys(text.into());
-        if process.shares {
-            process.focus = Some(view);
-        }
+        process.focus = Some(view);
         if !process.pending.must_wait(&process.client, view, &keys) {
             self.type_here(process, (view, buffer), text);
             note_last_typed(process, view, text);

@@ -156,8 +156,6 @@ pub(super) struct Ui {
     /// What the model has sent and the daemon has not received.
     to_daemon: Vec<ClientMessage>,
     requests: Vec<(RequestId, Request)>,
-    /// Whether the daemon hears its offer to share. Otherwise it acts like a released UI.
-    shares: bool,
     /// The buffers in its reports of activity that the daemon has not received.
     activities: Vec<Option<BufferId>>,
     /// Whether [`World::run`] neither delivers nor takes its messages.
@@ -236,17 +234,11 @@ impl World {
             unserved: Vec::new(),
             to_tools: Vec::new(),
         };
-        world.join_sharing(width, height);
+        world.join(width, height, Takeover::Transfer);
         world
     }
 
-    /// Attaches a UI that shares the session, as the first one does.
-    pub(super) fn join_sharing(&mut self, width: u16, height: u16) {
-        self.add_ui(Size { width, height }, Takeover::Transfer, true);
-        self.run();
-    }
-
-    /// Attaches an exclusive UI.
+    /// Attaches another UI.
     pub(super) fn join(&mut self, width: u16, height: u16, takeover: Takeover) {
         self.enter(width, height, takeover);
         self.run();
@@ -254,14 +246,14 @@ impl World {
 
     /// Has another UI say hello, and nobody hear more.
     fn enter(&mut self, width: u16, height: u16, takeover: Takeover) {
-        self.add_ui(Size { width, height }, takeover, false);
+        self.add_ui(Size { width, height }, takeover);
     }
 
-    fn add_ui(&mut self, size: Size, takeover: Takeover, shares: bool) {
-        self.add_ui_with(Opening::default(), size, takeover, shares);
+    fn add_ui(&mut self, size: Size, takeover: Takeover) {
+        self.add_ui_with(Opening::default(), size, takeover);
     }
 
-    fn add_ui_with(&mut self, opening: Opening, size: Size, takeover: Takeover, shares: bool) {
+    fn add_ui_with(&mut self, opening: Opening, size: Size, takeover: Takeover) {
         let name = format!("ui{}", self.uis.len() + 1);
         let hello = ui_hello(SessionName::Label("main".into()), name, takeover);
         let connection = ConnectionId::new(self.uis.len() as u64 + 1);
@@ -273,7 +265,6 @@ impl World {
             model,
             to_daemon: Vec::new(),
             requests: Vec::new(),
-            shares,
             activities: Vec::new(),
             is_frozen: false,
             jobs: Vec::new(),
@@ -443,7 +434,9 @@ impl World {
                 names.retain(|name| self.disk.contains_key(name));
                 Ok(Answer::Lines(names))
             }
-            Request::Daemon(DaemonRequest::RequireTrust(_)) => Ok(Answer::Done),
+            Request::Daemon(DaemonRequest::RequireTrust(_)) => {
+                Err(ErrorMessage::new(ErrorCode::Denied, "not trusted"))
+            }
             Request::File(FileRequest::Locate(directory, mentions)) => {
                 Ok(Answer::Lines(self.host_locate(&directory, &mentions)))
             }
@@ -572,7 +565,7 @@ impl World {
             .get(&file)
             .is_some_and(|on_disk| on_disk.starts_with("other"));
         if is_changed && !is_forced {
-            let words = format!("{file} changed on disk since it was read");
+            let words = format!("{file} changed on disk since it was read; choose `Get` or `Put!`");
             return Err(ErrorMessage::new(ErrorCode::ChangedOnDisk, words));
         }
         let mut digest = [0; 32];

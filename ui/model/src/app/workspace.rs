@@ -702,7 +702,7 @@ impl Workspace {
         fail(exec::OFFLINE)
     }
 
-    /// Fails if this UI is watching or displaced.
+    /// Fails if this UI only watches.
     pub(super) fn require_full_ui(&self) -> Result {
         if !self.session.client.can_lead() {
             return fail(self.session.watching_message());

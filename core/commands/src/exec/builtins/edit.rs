@@ -142,8 +142,8 @@ fn start(
     warning: Option<Error>,
     again: Option<Again>,
 ) -> Result {
-    // A UI that was displaced continues through proposals. One that came to watch does not.
-    if cx.env.is_watcher() {
+    // A UI without the buffer's lease continues through proposals, unless it only watches.
+    if cx.env.has_ui() && !cx.env.can_lead() {
         cx.env.require_lead()?;
     }
     let body = cx.env.body(view).ok();

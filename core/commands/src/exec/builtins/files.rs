@@ -208,9 +208,6 @@ pub(crate) fn resume_saves(cx: &mut Context<'_>) {
 
 fn resume(cx: &mut Context<'_>, mut save: Save) -> Result {
     let not_saved = |why| Error::logged(format!("not saved, because {why}: {}", save.target()));
-    if !cx.env.can_lead() {
-        return Err(not_saved("another UI took over (press F2 and save again)"));
-    }
     let found = save.find(cx.env.state());
     save.buffer = found.ok_or_else(|| not_saved("its window was closed"))?;
     let window = windows::window_of_buffer(cx.env.node(), save.buffer);

@@ -99,8 +99,6 @@ pub(super) struct Attachments {
     all: SmallMap<AttachmentId, Attachment>,
     /// An index of the connected ones.
     by_connection: SmallMap<ConnectionId, AttachmentId>,
-    /// The connections whose UI has offered to share the session.
-    sharing: BTreeSet<ConnectionId>,
 }
 
 impl Attachments {
@@ -160,7 +158,6 @@ impl Attachments {
 
     /// Starts the grace period of a connection's attachment, and returns the attachment.
     pub(super) fn disconnect(&mut self, now: Millis, from: ConnectionId) -> Option<AttachmentId> {
-        self.sharing.remove(&from);
         let id = self.by_connection.remove(&from)?;
         let attachment = self.all.get_mut(&id)?;
         attachment.presence = grace(now, attachment.kind());
@@ -218,15 +215,6 @@ impl Attachments {
 
     pub(super) fn is_ui(&self, id: AttachmentId) -> bool {
         matches!(self.role(id), Some(Role::Ui | Role::Watcher))
-    }
-
-    pub(super) fn offer_sharing(&mut self, connection: ConnectionId) {
-        self.sharing.insert(connection);
-    }
-
-    pub(super) fn offers_sharing(&self, id: AttachmentId) -> bool {
-        self.connection_of(id)
-            .is_some_and(|connection| self.sharing.contains(&connection))
     }
 
     pub(super) fn id_of(&self, connection: ConnectionId) -> Option<AttachmentId> {

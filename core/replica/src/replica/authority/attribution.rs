@@ -124,10 +124,8 @@ impl Authority {
     fn live(&self, cause: Option<&Cause>) -> Option<Cause> {
         let cause = *cause?;
         self.connection_of(cause.ui)?;
-        // A UI that was taken over cannot show anything.
-        let leader = self.leading_ui().unwrap_or(cause.ui);
-        let has_access = leader == cause.ui || self.shares(leader) && self.shares(cause.ui);
-        has_access.then_some(cause)
+        // A watcher cannot show anything.
+        self.shares(cause.ui).then_some(cause)
     }
 }
 

@@ -23,11 +23,6 @@ use crate::sort::Gather;
 
 /// Requests.
 impl Authority {
-    /// Notes, before its `Hello`, that a connection's UI shares the session with other UIs.
-    pub fn share(&mut self, connection: ConnectionId) {
-        self.attachments.offer_sharing(connection);
-    }
-
     /// Gives the sharing UIs more time if their links are slow.
     pub fn measure_round_trips(&mut self) {
         if self.round_trips.is_enabled {
@@ -63,7 +58,7 @@ impl Authority {
     /// Returns whether a UI leads the session, or can have the lead whenever it needs it.
     #[must_use]
     pub fn can_lead(&self, ui: AttachmentId) -> bool {
-        self.node.log().is_held_by(Shard::Layout, ui) || self.is_shared() && self.is_available(ui)
+        self.node.log().is_held_by(Shard::Layout, ui) || self.is_available(ui)
     }
 
     /// Asks a sharing UI for a sign of life. It is suspended unless it gives one in time.
@@ -79,10 +74,9 @@ impl Authority {
         self.liveness.is_pinged(ui)
     }
 
-    /// Records that a UI shares, if it has offered to and is not a watcher.
+    /// Records that a UI shares, unless it is a watcher.
     pub(super) fn record_sharing(&mut self, ui: AttachmentId) {
-        let is_due = self.attachments.offers_sharing(ui) && !self.shares(ui);
-        if is_due && self.attachments.role(ui) == Some(Role::Ui) {
+        if !self.shares(ui) && self.attachments.role(ui) == Some(Role::Ui) {
             let (key, value) = SHARING_UI.at(ui).entry("");
             let owner = Some((ui, value.clone()));
             self.attachments.set_owner(key.clone(), owner);
@@ -96,7 +90,7 @@ impl Authority {
     /// Gives the lead to a sharing UI that has just attached, if other UIs are there to share with.
     /// Returns whether there are. Otherwise it has to take over.
     pub(super) fn join_others(&mut self, now: Millis, ui: AttachmentId) -> bool {
-        let has_others = self.shares(ui) && self.is_shared() && self.has_ui_besides(ui);
+        let has_others = self.has_ui_besides(ui);
         if has_others {
             // A UI that was alone has not reported where it is.
             let was_alone = |_: &_| sharing::uis(self.node.state()).count() == 2;
@@ -109,11 +103,6 @@ impl Authority {
             self.turns.request(ui, [Shard::Layout]);
         }
         has_others
-    }
-
-    /// Returns whether no exclusive UI leads the session.
-    fn is_shared(&self) -> bool {
-        sharing::yields_lead(self.node.state(), self.leading_ui().unwrap_or(SERVER))
     }
 
     fn is_available(&self, ui: AttachmentId) -> bool {
@@ -175,19 +164,15 @@ impl Authority {
             // A client acts between messages. This keeps its grants apart from the next request.
             self.send_empty_proposal(ui, out);
         }
-        let (node, leader) = (&self.node, self.leading_ui().unwrap_or(SERVER));
+        let node = &self.node;
         let holder = |shard| {
             let holder = node.log().lease(shard)?.holder;
-            let shares = |id| sharing::shares(node.state(), id);
-            let is_forced = canary::is_on(Canary::ExclusiveIgnored);
-            (is_forced || shares(holder) && shares(leader)).then_some(holder)
+            sharing::shares(node.state(), holder).then_some(holder)
         };
         let Some(turn) = self.turns.start(now, holder) else {
             return false;
         };
-        if self.is_shared() || canary::is_on(Canary::ExclusiveIgnored) {
-            self.carry_out_turn(now, &turn);
-        }
+        self.carry_out_turn(now, &turn);
         true
     }
 
@@ -225,8 +210,7 @@ impl Authority {
         let holders: BTreeSet<AttachmentId> = leases.map(|lease| lease.holder).gather();
         let is_scattered =
             part.is_atomic() && holders.len() > 1 && holders.iter().all(|id| self.shares(*id));
-        let leader = self.leading_ui();
-        let Some(leader) = leader.filter(|ui| is_scattered && self.shares(*ui)) else {
+        let Some(leader) = self.leading_ui().filter(|_| is_scattered) else {
             return false;
         };
         // During a transfer, it is too early to tell what will be missing.

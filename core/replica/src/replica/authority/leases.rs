@@ -228,7 +228,7 @@ impl LeaseChange<'_> {
         let (state, leading_ui) = (self.node.state(), self.leases.leading_ui);
         let keeps = sharing::tie(state, shard) == Tie::None
             && sharing::shares(state, from)
-            && leading_ui.is_some_and(|ui| sharing::shares(state, ui));
+            && leading_ui.is_some();
         match self.waiter(shard).or(leading_ui) {
             _ if keeps && self.waiter(shard).is_none() => {
                 self.reclaim(shard);
@@ -332,15 +332,7 @@ impl LeaseChange<'_> {
     /// Takes away the leases and requests of an attachment that has detached or lost permission.
     pub(super) fn revoke_all(&mut self, now: Millis, id: AttachmentId) {
         if self.leases.leading_ui == Some(id) {
-            // If its takeover is unfinished, the exclusive UI before it continues to lead.
-            let unfinished = self.leases.transfers().filter(|(_, to)| *to == id);
-            let holders = unfinished.map(|(shard, _)| self.lease(shard).holder);
-            let is_exclusive = |holder: &AttachmentId| {
-                self.attachments.role(*holder) == Some(Role::Ui)
-                    && !sharing::shares(self.node.state(), *holder)
-            };
-            let previous = holders.into_iter().find(is_exclusive);
-            self.leases.leading_ui = previous;
+            self.leases.leading_ui = None;
         }
         for shard in self.shards_where(|_, lease| lease.pending == Some(id)) {
             self.refuse_waiter(shard);

@@ -74,7 +74,7 @@ impl Authority {
     /// valid when the lease has merely moved on to another sharing UI.
     ///
     /// # Errors
-    /// The buffer is closed, or the writer has been taken over.
+    /// The buffer is closed, or the writer only watches.
     pub fn may_finish_put(
         &self,
         writer: AttachmentId,

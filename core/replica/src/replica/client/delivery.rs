@@ -22,7 +22,7 @@ use super::proposals::Proposals;
 use super::recoveries::Recoveries;
 use super::renames::Renames;
 use super::unrecorded::Unrecorded;
-use crate::ids::{BufferId, GroupId, ProposalId, Seq, Shard};
+use crate::ids::{BufferId, GroupId, ProposalId, Seq};
 use crate::model::proposal::{Atomicity, Outcome};
 use crate::protocol::ClientMessage;
 use crate::replica::draft::history::{Stage, Target};
@@ -31,8 +31,8 @@ use crate::replica::draft::patch::Patch;
 use crate::replica::draft::retrace;
 use crate::replica::draft::stored::Stored;
 use crate::replica::node::Node;
+use crate::replica::projection;
 use crate::replica::projection::following::{Sent, follow};
-use crate::replica::{projection, sharing};
 use crate::text::conflict::Conflict;
 
 /// As a number of steps to promote, all that are at the stage.
@@ -134,10 +134,7 @@ impl Delivery {
         proposals: &mut Proposals,
         out: &mut Vec<ClientMessage>,
     ) {
-        // An exclusive UI may be an older one, which makes each continued stroke an undo step.
-        let lease = node.log.lease(Shard::Buffer(buffer)).unwrap_or_default();
-        let is_sticky = sharing::shares(&node.state, lease.holder) || is_late(node, buffer);
-        let Some(batch) = projection::batch(node, buffer, is_sticky) else {
+        let Some(batch) = projection::batch(node, buffer) else {
             return;
         };
 

@@ -10,13 +10,6 @@ use crate::protocol::ClientMessage;
 use crate::replica::node::Node;
 use crate::replica::sharing::{self, Tie};
 
-/// Returns whether a node is a sharing UI's, and no exclusive UI leads or is taking over.
-pub(super) fn is_sharing(node: &Node) -> bool {
-    let lease = node.log.lease(Shard::Layout).unwrap_or_default();
-    sharing::shares(&node.state, node.attachment)
-        && sharing::yields_lead(&node.state, lease.pending.unwrap_or(lease.holder))
-}
-
 /// Returns whether the node has the whole lead, and no other sharing UI holds one of `shards`.
 pub(super) fn has_lead(node: &Node, shards: &[Shard]) -> bool {
     let others: Vec<AttachmentId> = sharing::uis(&node.state)

@@ -34,12 +34,6 @@ struct Session {
 }
 
 impl World {
-    fn sharing_ui(&mut self) -> usize {
-        let connection = ConnectionId::new(self.last_id as u64 + 1);
-        self.authority.share(connection);
-        self.ui()
-    }
-
     fn hold(&mut self, ui: usize, buffer: BufferId) {
         self.request_lease(ui, Shard::Buffer(buffer), false);
         assert!(self.node(ui).leads(Shard::Buffer(buffer)));
@@ -50,14 +44,14 @@ impl Session {
     fn new(seed: u64) -> Self {
         let mut world = World::new();
         world.is_marking = false;
-        let first = world.sharing_ui();
+        let first = world.ui();
         let (buffer, view) = world.open(first, "/tmp/x");
         let text = "abc\ndef\nghi".into();
         let load = BufferOp::Load { text };
         world.node(first).append_buffer(buffer, load).unwrap();
         world.flush(first);
         let mut uis = vec![(first, Stacks::default())];
-        uis.extend((1..UI_COUNT).map(|_| (world.sharing_ui(), Stacks::default())));
+        uis.extend((1..UI_COUNT).map(|_| (world.ui(), Stacks::default())));
         Self {
             world,
             uis,
@@ -193,14 +187,14 @@ fn each_ui_undoes_and_redoes_exactly_its_own_steps() {
 /// Returns two sharing UIs and two files. The first UI has put `11` into both as one group.
 fn with_shared_group() -> (World, [usize; 2], [(BufferId, ViewId); 2]) {
     let mut world = World::new();
-    let first = world.sharing_ui();
+    let first = world.ui();
     let files = ["/tmp/a", "/tmp/b"].map(|name| world.open(first, name));
     let group = world.node(first).new_group();
     for (_, view) in files {
         buffers::type_text(world.node(first), view, "11", group).unwrap();
     }
     world.flush(first);
-    let second = world.sharing_ui();
+    let second = world.ui();
     world.hold(second, files[1].0);
     (world, [first, second], files)
 }
@@ -259,7 +253,7 @@ fn a_new_ui_owns_the_steps_of_a_disconnected_one_until_that_returns() {
         group.is_some()
     };
     world.cut(first);
-    let third = world.sharing_ui();
+    let third = world.ui();
     assert!(can_undo(&mut world, third) && !can_undo(&mut world, second));
     world.rejoin(first);
     assert!(can_undo(&mut world, first) && !can_undo(&mut world, third));

@@ -16,7 +16,7 @@ use crate::text::edit::{self, Bias};
 /// have left belong to every UI.
 #[derive(Debug)]
 pub(in crate::replica) struct Author {
-    /// An exclusive UI, like a script, owns every group.
+    /// A script or a tool does not, and owns every group.
     shares: bool,
     others: Vec<AttachmentId>,
 }

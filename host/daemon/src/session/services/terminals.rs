@@ -431,7 +431,10 @@ impl Terminals {
             return refuse(ErrorCode::NotFound, "the terminal's program has exited");
         };
         if !may_type(ctx, sender.attachment) && !handle.keys.has_received(input) {
-            return refuse(ErrorCode::NotLeader, "another UI took over");
+            return refuse(
+                ErrorCode::NotLeader,
+                "this UI only watches; take over to type",
+            );
         }
         if let Some(connection) = sender.connection()
             && handle.typist == Some(sender.attachment)

@@ -83,7 +83,7 @@ pub(crate) fn admit(ws: &mut Workspace, view: ViewId, task: Task) -> Result<Opti
     if !ws.pending.must_wait(&ws.session.client, view, &task) {
         return Ok(ws.text(view).map(|_| task));
     }
-    // A displaced UI can still edit bodies, through proposals.
+    // A UI edits a body that it does not lead through proposals.
     let may_propose = matches!(view, ViewId::Body(_)) && !ws.session.is_watcher;
     if task.role() == Role::Edit && !ws.leads_text(view) && !may_propose {
         ws.require_full_ui()?;

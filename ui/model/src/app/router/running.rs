@@ -184,12 +184,8 @@ impl Router {
         ticket: Ticket,
         view: Option<ViewId>,
     ) {
-        let result = match view {
-            Some(_) => Ok(()),
-            None if ws.session.client.can_lead() => Err("its window was closed"),
-            None => Err("another UI took over"),
-        };
-        let result = result.map_err(|why| format!("the command was interrupted: {why}"));
+        let closed = || "the command was interrupted: its window was closed".to_owned();
+        let result = view.map(drop).ok_or_else(closed);
         self.call_engine(ws, |engine, env| engine.resume(env, ticket, result));
     }
 

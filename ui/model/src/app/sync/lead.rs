@@ -24,7 +24,7 @@ impl Lead {
         let session = &mut ws.session;
         let is_leading = session.is_leading();
         // A watcher that has taken over stays a full UI.
-        session.is_watcher &= !session.client.is_sharing();
+        session.is_watcher &= !session.client.can_lead();
         if session.awaits_lead() || is_starting {
             session.want_lead(session.wanted.get(1).copied());
         }
@@ -47,7 +47,7 @@ impl Lead {
             self.focus_epoch = Some(ws.focus_epoch);
         }
         let has_others = |ws: &Workspace| sharing::uis(ws.state()).nth(1).is_some();
-        if is_due && ws.session.is_attached() && has_others(ws) && ws.session.client.is_sharing() {
+        if is_due && ws.session.is_attached() && has_others(ws) && ws.session.client.can_lead() {
             let buffer = ws.focus.and_then(|view| ws.state().buffer_of(view));
             ws.session.tell(Request::Active(buffer));
         }

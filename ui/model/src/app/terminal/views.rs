@@ -104,13 +104,9 @@ impl TerminalViews {
     /// sizes of several UIs, so it needs even one that the terminal has already.
     fn resize(&mut self, ws: &mut Workspace) {
         for (id, known) in self.known.iter_mut() {
-            let Some(term) = ws.state().term(*id).filter(|term| term.is_running()) else {
+            if !ws.state().term(*id).is_some_and(|term| term.is_running()) {
                 continue;
-            };
-            let current = (
-                term.columns,
-                u16::try_from(term.rows.len()).unwrap_or(u16::MAX),
-            );
+            }
             let wanted = ws
                 .state()
                 .windows_of(id.text())
@@ -118,9 +114,8 @@ impl TerminalViews {
                 .filter(|area| area.height > 0 && area.width > 1)
                 .map(|area| (area.width, area.height))
                 .reduce(|a, b| (a.0.min(b.0), a.1.min(b.1)));
-            let current = (!ws.session.client.is_sharing()).then_some(current);
             if let Some((columns, rows)) = wanted
-                && wanted != known.requested_size.or(current)
+                && wanted != known.requested_size
             {
                 known.requested_size = wanted;
                 ws.session

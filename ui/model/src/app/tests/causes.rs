@@ -24,7 +24,7 @@ impl Rig {
     /// Returns two UIs in the file `a`, of which the first leads. The file `b` is open too.
     fn new() -> Self {
         let mut world = project(80, 24, &["b", "a"]);
-        world.join_sharing(80, 24);
+        world.join(80, 24, Takeover::Transfer);
         let mut hello = ui_hello(
             SessionName::Label("main".into()),
             "t".into(),

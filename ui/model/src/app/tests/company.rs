@@ -12,7 +12,7 @@ fn together() -> (World, ViewId) {
     let lines: Vec<_> = (1..=100).map(|n| format!("line {n}\n")).collect();
     world.disk.insert("/t/f".into(), lines.concat());
     run(&mut world, 0, "New /t/f");
-    world.join_sharing(80, 25);
+    world.join(80, 25, Takeover::Transfer);
     let view = world.uis[0].app.ws.focus.unwrap();
     (world, view)
 }
@@ -150,7 +150,7 @@ fn a_notice_is_announced_by_the_leading_ui_and_a_warning_by_all() {
 fn a_notice_reaches_a_new_ui_while_the_leading_one_is_slow_to_answer() {
     let mut world = project(80, 25, &["a"]);
     world.uis[0].is_frozen = true;
-    world.join_sharing(80, 25);
+    world.join(80, 25, Takeover::Transfer);
     world.notify(1, "done");
     assert!(!world.uis[1].app.client().is_leading());
     world.uis[0].is_frozen = false;
@@ -162,7 +162,7 @@ fn a_notice_reaches_a_new_ui_while_the_leading_one_is_slow_to_answer() {
 fn cleaning_up_spares_what_another_ui_shows() {
     let mut world = project(80, 25, &["a"]);
     world.act(0, "key Alt-3");
-    world.join_sharing(80, 25);
+    world.join(80, 25, Takeover::Transfer);
     let (before, count) = (visible(&world, 1), window_count(&world));
     take_turn(&mut world, 0, "key Alt-0");
     assert_eq!((visible(&world, 1), window_count(&world)), (before, count));
@@ -208,7 +208,7 @@ fn with_columns_the_lead_changes_no_heights() {
     for name in ["a", "b", "c", "d", "e"] {
         world.open(&format!("/t/{name}"), &"text\n".repeat(40));
     }
-    world.join_sharing(80, 25);
+    world.join(80, 25, Takeover::Transfer);
     take_turn(&mut world, 0, "key Alt-Down\nkey Alt-Down\nkey Alt-G");
     let before = [0, 1].map(|ui| visible(&world, ui));
     for ui in [1, 0, 1] {

@@ -278,7 +278,7 @@ fn vim_keys_step_obtain_and_put() {
 fn taking_on_a_slow_link_keeps_what_another_ui_types() {
     let mut world = World::new(120, 24);
     let live = world.live("/t/f", "top\n-\nx\n-\ny\n");
-    world.join_sharing(80, 24);
+    world.join(80, 24, Takeover::Transfer);
     company::take_turn(&mut world, 0, "key Right");
     world.compare(showing([Content::Text("top\n-\n1\n-\n2\n".into()), live]));
     world.act(1, "key Ctrl-Home\ntype a");
@@ -317,7 +317,7 @@ fn taking_waits_for_the_whole_of_a_file_that_is_being_read() {
 #[test]
 fn a_comparison_of_its_own_replaces_one_that_a_ui_has_visited() {
     let (mut world, _) = compared(80, "a\n", "b\n");
-    world.join_sharing(80, 24);
+    world.join(80, 24, Takeover::Transfer);
     world.uis.swap(0, 1);
     company::take_turn(&mut world, 0, "key Right");
     world.expect_text("- 1 a\n+ 1 b");

@@ -172,7 +172,7 @@ fn a_saved_file_closes_without_a_question() {
 #[test]
 fn a_yes_does_not_cover_what_another_ui_has_typed_since() {
     let (mut world, _) = editing("Delete\n");
-    world.join_sharing(80, 24);
+    world.join(80, 24, Takeover::Transfer);
     world.act(0, "key F5");
     world.act(1, "key Ctrl-End\ntype theirs");
     world.agree();

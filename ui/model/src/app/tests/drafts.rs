@@ -37,7 +37,7 @@ impl Room {
         let mut world = World::new(60, 14);
         let view = ViewId::Body(world.open(FILE, source));
         for _ in 1..delays_ms.len() {
-            world.join_sharing(60, 14);
+            world.join(60, 14, Takeover::Transfer);
         }
         let link = |delay_ms: &u64| Link {
             delay_ms: *delay_ms,

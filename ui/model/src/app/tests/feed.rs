@@ -113,7 +113,7 @@ impl World {
             width: 120,
             height: 24,
         };
-        self.add_ui_with(opening, size, Takeover::Transfer, true);
+        self.add_ui_with(opening, size, Takeover::Transfer);
         self.uis[REMOTE].link.is_full = true;
         self.run();
     }

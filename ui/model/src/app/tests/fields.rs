@@ -167,7 +167,7 @@ fn unfinished_composition_is_searched_for_but_never_kept() {
 fn a_field_keeps_the_keyboard_while_another_ui_types() {
     for opener in OPENERS {
         let mut world = opened(opener, "gam");
-        world.join_sharing(80, 24);
+        world.join(80, 24, Takeover::Transfer);
         world.act(1, "key Ctrl-Home\ntype X\nwait 5000");
         world.act(0, "leave\nreturn\ntype ma\nwait 5000");
         assert_eq!(active(&mut world), "gamma|");

@@ -466,7 +466,7 @@ fn the_first_screen_is_not_shown_while_a_file_of_the_command_line_opens() {
         ..Opening::default()
     };
     let size = world.uis[0].app.ws.geometry.size;
-    world.add_ui_with(opening, size, Takeover::Transfer, false);
+    world.add_ui_with(opening, size, Takeover::Transfer);
     assert_eq!(hold_back_opens(&mut world).len(), 1);
     home::set(&mut world.uis[1].app.ws, "/t", "/t");
     world.update(1, Event::Due);
@@ -741,7 +741,7 @@ fn a_name_that_is_typed_ahead_on_a_slow_link_stays_out_of_the_buffer() {
     for ui in [0, 1] {
         let mut world = World::new(80, 24);
         world.open("", "|\n");
-        world.join_sharing(80, 24);
+        world.join(80, 24, Takeover::Transfer);
         world.act(1 - ui, "type x");
         world.uis[ui].is_frozen = true;
         world.act(

@@ -52,11 +52,6 @@ impl World {
         self.uis[ui].to_daemon.clear();
         self.uis[ui].link.reset();
         self.update(ui, Event::Connected);
-        let own = &mut self.uis[ui];
-        own.requests.retain(|(_, it)| *it != Request::Share);
-        if own.shares {
-            self.authority.share(own.connection);
-        }
         self.uis[ui].to_daemon.remove(0)
     }
 

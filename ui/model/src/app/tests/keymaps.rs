@@ -339,7 +339,7 @@ fn beside_another_ui_f2_renames_only_in_code() {
     ] {
         let mut world = World::new(80, 24);
         world.open(name, "|");
-        world.join_sharing(80, 24);
+        world.join(80, 24, Takeover::Transfer);
         assert_eq!(meaning(&world, 0, "F2"), Some(input));
     }
 }

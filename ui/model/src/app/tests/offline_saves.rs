@@ -10,7 +10,7 @@ const FILE: &str = "/t/f";
 fn shared(keys: &str) -> World {
     let mut world = World::new(80, 24);
     world.open(FILE, "|a\r\nb\r\nc\r\n");
-    world.join_sharing(80, 24);
+    world.join(80, 24, Takeover::Transfer);
     world.act(0, "key Ctrl-S");
     world.set("keys", keys);
     world

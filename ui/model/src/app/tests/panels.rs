@@ -333,7 +333,7 @@ fn panels_stack_resize_and_survive_a_takeover() {
 #[test]
 fn each_sharing_ui_shows_and_hides_a_panel_for_itself() {
     let mut world = project(80, 25, &["a.rs"]);
-    world.join_sharing(80, 25);
+    world.join(80, 25, Takeover::Transfer);
     let mut tool = Tool::start(&mut world);
     set(&mut world, COMMAND.at("Tree").set(("tree", "")));
     let (with, without) = ("a.rs 54x23, *+tree 26x23", "*a.rs 80x23");

@@ -699,8 +699,8 @@ fn a_queued_letter_replaces_the_selection_even_if_it_is_erased_again() {
 fn keys_follow_a_line_number_while_another_ui_leads() {
     let mut world = World::new(80, 24);
     world.open("/t/f", "|one\ntwo\nthree\n");
-    world.join_sharing(80, 24);
-    world.join_sharing(80, 24);
+    world.join(80, 24, Takeover::Transfer);
+    world.join(80, 24, Takeover::Transfer);
     world.act(2, "key Ctrl-End\ntype z");
     world.press(1, "Ctrl-G 2 Enter End x");
     world.run();

@@ -154,7 +154,7 @@ fn a_position_is_moved_through_edits_that_its_sender_had_not_seen() {
 #[test]
 fn positions_stay_right_while_a_ui_types_ahead_of_the_log() {
     let mut room = Room::new("a |b c\n", 0);
-    room.world.join_sharing(90, 12);
+    room.world.join(90, 12, Takeover::Transfer);
     room.act(1, "key Home");
     room.act(0, "wait 2000\nkey End\nkey Left");
     room.world.uis[0].is_frozen = true;

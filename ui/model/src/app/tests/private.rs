@@ -74,7 +74,7 @@ fn viewers_get_neither_a_private_files_preview_nor_the_list_of_notices() {
 fn shared_secret() -> World {
     let mut world = World::new(80, 24);
     world.open("/t/secret", "|text");
-    world.join_sharing(80, 24);
+    world.join(80, 24, Takeover::Transfer);
     world.act(0, "key F8\ntype Private\\n\nkey Ctrl-S");
     world
 }

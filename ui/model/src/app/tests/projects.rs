@@ -63,7 +63,7 @@ fn start(world: &mut World, directory: &str, files: &[&str]) {
         ..Opening::default()
     };
     let size = world.uis[0].app.ws.geometry.size;
-    world.add_ui_with(opening, size, Takeover::Transfer, true);
+    world.add_ui_with(opening, size, Takeover::Transfer);
     world.run();
 }
 
@@ -163,7 +163,7 @@ fn a_remote_ui_without_files_returns_to_the_last_project() {
         ..Opening::default()
     };
     let size = world.uis[0].app.ws.geometry.size;
-    world.add_ui_with(opening, size, Takeover::Transfer, true);
+    world.add_ui_with(opening, size, Takeover::Transfer);
     world.run();
     assert_eq!(visible(&world, 2), "*c 80x23");
     assert_eq!(world.uis[2].app.ws.project(), Some("/u/"));

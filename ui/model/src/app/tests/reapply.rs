@@ -113,7 +113,7 @@ fn the_word_the_palette_and_vim_keys_run_it() {
 #[test]
 fn a_second_ui_edits_and_reapplies_without_waiting() {
     let (mut world, view) = session("a\nz\n", &block(1, "a\n", "b\n"));
-    world.join_sharing(100, 60);
+    world.join(100, 60, Takeover::Transfer);
     world.act(0, "key F8\ntype New f\\n\nkey Ctrl-End\ntype 0");
     world.uis[1].app.ws.set_focus(view);
     for word in "Ctrl-End Up Up x F8 R e a p p l y Enter y".split(' ') {

@@ -36,7 +36,7 @@ impl World {
 fn a_reload_keeps_the_cursor_of_every_ui() {
     let mut world = World::new(80, 24);
     let view = ViewId::Body(world.open(FILE, "a\nb|\nc\nd\n"));
-    world.join_sharing(80, 24);
+    world.join(80, 24, Takeover::Transfer);
     world.act(1, "key Down");
     world.reload("first\nb\nc\nlast\n");
     assert_eq!(world.shown(0, view), "first\nb|\nc\nlast\n");
@@ -85,7 +85,7 @@ fn moving_and_sorting_lines_leaves_other_cursors_in_the_lines_that_stay() {
     ] {
         let mut world = World::new(80, 24);
         let view = ViewId::Body(world.open(FILE, before));
-        world.join_sharing(80, 24);
+        world.join(80, 24, Takeover::Transfer);
         world.keys(&format!("Ctrl-Home {keys}"));
         assert_eq!(world.shown(1, view), after);
     }
@@ -108,7 +108,7 @@ fn the_cursor_of_another_ui_follows_its_line_there_and_back() {
             let [before, after] = [before, after].map(|it| it.replace('\n', ending));
             let mut world = World::new(80, 24);
             let view = ViewId::Body(world.open(FILE, &before));
-            world.join_sharing(80, 24);
+            world.join(80, 24, Takeover::Transfer);
             world.keys("Ctrl-Home");
             let is_vim = keys.starts_with(':');
             world.uis[0].app.ws.own_vim_keys = Some(is_vim);
@@ -139,7 +139,7 @@ fn a_mark_follows_a_line_that_another_ui_moves() {
     let mut world = World::new(80, 24);
     world.set("keys", "vim");
     let view = ViewId::Body(world.open(FILE, "o|ne\ntwo\nthree\n"));
-    world.join_sharing(80, 24);
+    world.join(80, 24, Takeover::Transfer);
     world.vim(1, "maj");
     world.vim(0, ":1m$<CR>");
     world.vim(1, "`a");
@@ -162,7 +162,7 @@ fn undoing_a_reload_restores_the_selections_beside_another_ui() {
         for typed in ["", "x"] {
             let mut world = World::new(80, 24);
             let view = ViewId::Body(world.open(FILE, "a\nz\nb«c»d\ne\nf\n"));
-            world.join_sharing(80, 24);
+            world.join(80, 24, Takeover::Transfer);
             world.reload("a\nz\ne\nlast\n");
             if !typed.is_empty() {
                 world.act(1 - ui, "key Ctrl-Home\ntype x");
@@ -185,7 +185,7 @@ fn undoing_a_reload_that_a_ui_did_not_see_keeps_its_cursor() {
     let mut world = World::new(80, 24);
     let view = ViewId::Body(world.open(FILE, "a\nb|\nc\n"));
     world.reload("first\nb\nlast\n");
-    world.join_sharing(80, 24);
+    world.join(80, 24, Takeover::Transfer);
     world.act(1, "key Ctrl-Z");
     assert_eq!(world.shown(1, view), "a\nb|\nc\n");
 }

@@ -29,7 +29,7 @@ fn putall_saves_every_file_in_a_few_round_trips_while_another_ui_types_in_one() 
             world.set("keys", keys);
             world.open("/t/first", "|new\n");
             world.authority.measure_round_trips();
-            world.add_ui(world.uis[0].app.ws.geometry.size, Takeover::Transfer, true);
+            world.add_ui(world.uis[0].app.ws.geometry.size, Takeover::Transfer);
             world.uis[1].is_frozen = true;
             (0..10).for_each(|_| world.round_trip(1, round_trip_ms));
             for number in 0..12 {
@@ -59,7 +59,7 @@ fn a_save_that_waits_is_not_refused_because_another_ui_has_saved() {
     for is_cut in [false, true] {
         let mut world = World::new(80, 24);
         world.open("/t/f", "|a\nb\nc\n");
-        world.join_sharing(80, 24);
+        world.join(80, 24, Takeover::Transfer);
         world.act(0, "key Ctrl-S");
         world.uis[0].is_frozen = true;
         world.act(0, "type x\nkey Ctrl-S");

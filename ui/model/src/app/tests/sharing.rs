@@ -13,7 +13,7 @@ impl World {
         world.disk.insert("/t/a".into(), "a\n".into());
         world.disk.insert("/t/b".into(), "b\n".into());
         world.command(0, "New /t/a");
-        world.join_sharing(80, 24);
+        world.join(80, 24, Takeover::Transfer);
         world.command(1, "New /t/b");
         world.pass(IDLE_MS);
         world
@@ -160,8 +160,8 @@ fn replacing_works_while_another_ui_holds_the_file() {
 #[test]
 fn simultaneous_commands_all_run() {
     let mut world = World::shared();
-    world.join_sharing(80, 24);
-    world.join_sharing(80, 24);
+    world.join(80, 24, Takeover::Transfer);
+    world.join(80, 24, Takeover::Transfer);
     for ui in 0..4 {
         let command = Input::command(format!("New /t/new{ui}"));
         world.update(ui, Event::Input(command));
@@ -272,26 +272,11 @@ fn an_atomic_change_to_the_files_of_two_uis_is_applied() {
 }
 
 #[test]
-fn an_exclusive_ui_takes_over_and_is_taken_over() {
-    let mut world = World::shared();
-    world.join(80, 24, Takeover::Transfer);
-    world.act(0, "type x");
-    world.pass(2 * IDLE_MS);
-    assert_eq!(world.text_of("/t/a").unwrap(), "xa\n");
-    assert_eq!(world.holder_of("/t/a"), Some(2));
-    assert!(world.status(1).contains("F2"), "{}", world.status(1));
-    world.act(0, "key F2");
-    assert!(world.status(2).contains("F2"), "{}", world.status(2));
-    world.act(1, "type y\nkey Ctrl-S");
-    assert_eq!(world.disk["/t/b"], "yb\n");
-}
-
-#[test]
 fn a_watcher_inherits_nothing_until_it_takes_over() {
     let mut world = World::new(80, 24);
     world.open("/t/f", "|");
     let size = world.uis[0].app.ws.geometry.size;
-    world.add_ui(size, Takeover::Watch, true);
+    world.add_ui(size, Takeover::Watch);
     world.run();
     world.act(1, "type x");
     world.pass(2 * IDLE_MS);

@@ -90,7 +90,7 @@ fn a_distant_ui_saves_and_exits_beside_a_typist_without_a_new_snapshot() {
         world.open("/t/f", "|\n");
         world.authority.measure_round_trips();
         let size = world.uis[0].app.ws.geometry.size;
-        world.add_ui(size, Takeover::Transfer, true);
+        world.add_ui(size, Takeover::Transfer);
         world.uis[1].is_frozen = true;
         (0..10).for_each(|_| round_trip(&mut world));
         world.act(1, "key Ctrl-End\ntype far");
@@ -112,7 +112,7 @@ fn overtaken() -> World {
     world.act(0, "key Ctrl-S");
     world.pass(IDLE_MS);
     world.uis[0].is_frozen = true;
-    world.join_sharing(120, 24);
+    world.join(120, 24, Takeover::Transfer);
     world.pass(TRANSFER_MS);
     world
 }
@@ -185,7 +185,7 @@ fn a_setting_applies_to_the_next_key() {
             world.set("language.python.wrap", "words");
             world.input(0, Input::command("Language python"));
         }
-        world.join_sharing(80, 24);
+        world.join(80, 24, Takeover::Transfer);
         world.act(1, "key Ctrl-S");
         world.uis[0].is_frozen = true;
         world.keys("Alt-H z Down x");

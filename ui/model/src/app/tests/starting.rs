@@ -13,7 +13,7 @@ fn start_on(world: &mut World, path: &str) {
         ..Opening::default()
     };
     let size = world.uis[0].app.ws.geometry.size;
-    world.add_ui_with(opening, size, Takeover::Transfer, true);
+    world.add_ui_with(opening, size, Takeover::Transfer);
 }
 
 /// Starts a slow UI on `/t/a`, and some round trips later a fast one. Both type at once.

@@ -256,7 +256,7 @@ fn motion_is_tracked_and_sent_only_while_a_program_wants_it() {
     assert_eq!(rig.world.effects(Event::Mouse(outside, None)), "");
     rig.world.event(0, Event::Mouse(motion, None));
     assert_eq!(rig.input(rig.term), "^[<43;2;1M");
-    assert_eq!(rig.world.effects(Event::Mouse(motion, None)), "Request");
+    assert_eq!(rig.world.effects(Event::Mouse(motion, None)), "Send");
 
     rig.world.input(0, Input::action("copy-mode"));
     assert!(!rig.world.uis[0].tracks_motion);
@@ -406,7 +406,7 @@ fn the_place_of_next_error_ends_when_the_screen_is_cleared() {
 #[test]
 fn a_sharing_ui_types_without_the_lead_and_reports_its_size_once() {
     let mut rig = Rig::new("sh");
-    rig.world.join_sharing(60, 20);
+    rig.world.join(60, 20, Takeover::Transfer);
     rig.world.act(1, "key Right");
     rig.world.update(0, Event::Input(key("Enter")));
     assert!(!rig.world.uis[0].app.client().is_leading());
@@ -423,7 +423,7 @@ fn a_sharing_ui_types_without_the_lead_and_reports_its_size_once() {
 #[test]
 fn a_notification_is_for_the_ui_that_typed_last() {
     let mut rig = Rig::new("sh");
-    rig.world.join_sharing(80, 24);
+    rig.world.join(80, 24, Takeover::Transfer);
     let [first, second] = [0, 1].map(|ui| rig.world.uis[ui].app.ws.node().attachment());
     for (typist, expected) in [(second, ""), (first, "terminal sh: done")] {
         rig.report(Activity::Typist(Some(typist)));

@@ -109,7 +109,7 @@ fn session(has_vim_keys: bool) -> Network {
         world.disk.insert(name.into(), original());
     }
     world.input(0, Input::command("New a.txt:2:1"));
-    world.join_sharing(40, 6);
+    world.join(40, 6, Takeover::Transfer);
     world.input(1, Input::command("New a.txt"));
     world.act(1, "key Ctrl-Home");
     if has_vim_keys {

@@ -10,7 +10,7 @@ fn two_users() -> World {
     world.disk.insert("/t/f".into(), "one\ntwo\n".into());
     world.input(0, Input::command("New /t/f".to_owned()));
     world.act(0, "type x\nkey Backspace\nkey Ctrl-S");
-    world.join_sharing(100, 24);
+    world.join(100, 24, Takeover::Transfer);
     world.input(1, Input::command("New /t/f".to_owned()));
     world.act(1, "key Ctrl-Home\nkey Down\nkey End");
     world.pass(IDLE_MS);

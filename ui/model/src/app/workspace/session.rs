@@ -81,7 +81,7 @@ impl Session {
         for earlier in self.attachments.clone() {
             let record = RETURNED_AS.at(earlier);
             let is_known = record.get(self.node().state().meta()) == Some(present);
-            if earlier != present && !is_known && self.client.is_sharing() {
+            if earlier != present && !is_known && self.client.can_lead() {
                 let op = record.set(present).into();
                 self.change_meta(op);
             }
@@ -121,7 +121,7 @@ impl Session {
             let own = node.attachment();
             // A UI that was killed stays attached for its grace period.
             let is_replaced = |ui| SUCCESSOR.at(ui).get(state.meta()) == Some(own);
-            sharing::uis(state).any(|ui| ui != own && !is_replaced(ui)) && self.client.is_sharing()
+            sharing::uis(state).any(|ui| ui != own && !is_replaced(ui)) && self.client.can_lead()
         })
     }
 
@@ -261,15 +261,6 @@ impl Session {
 
     /// Says who leads instead of this UI.
     pub(crate) fn watching(&self) -> String {
-        // A displaced UI edits through proposals to the leader.
-        let keys = if self.is_watcher {
-            ""
-        } else {
-            "your keys still edit; "
-        };
-        format!(
-            "{keys}watching, led by {}",
-            self.name_of(self.client.leader())
-        )
+        format!("watching, led by {}", self.name_of(self.client.leader()))
     }
 }

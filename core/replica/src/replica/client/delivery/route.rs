@@ -2,7 +2,6 @@
 
 use crate::ids::{BufferId, Shard};
 use crate::model::entry::{AttachmentKind, BufferKind};
-use crate::replica::client::sharing::is_sharing;
 use crate::replica::draft::history::Draft;
 use crate::replica::node::Node;
 use crate::replica::sharing::{self, Tie};
@@ -64,10 +63,7 @@ pub(in crate::replica) fn needs_lease(node: &Node, id: BufferId) -> bool {
     let leader = node.state.meta().attachments.get(&holder);
     let is_tool = leader.is_some_and(|leader| leader.kind != AttachmentKind::Ui);
 
-    if is_sharing(node) {
-        // Only a tag's leader can tell the user's edits to the name from the editor's own.
-        is_tool || sharing::tie(&node.state, Shard::Buffer(id)) == Tie::Tag
-    } else {
-        is_tool && node.leads(Shard::Layout)
-    }
+    // Only a tag's leader can tell the user's edits to the name from the editor's own.
+    let is_tag = sharing::tie(&node.state, Shard::Buffer(id)) == Tie::Tag;
+    sharing::shares(&node.state, node.attachment) && (is_tool || is_tag)
 }

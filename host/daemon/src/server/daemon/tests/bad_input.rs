@@ -37,7 +37,7 @@ async fn bad_preambles_are_refused_with_the_bytes_or_both_versions() {
     for (bytes, reason) in [
         (vec![b'x'; wire::NOISE_LEN_MAX + 8], "xxx"),
         (late.concat(), "GET / HTTP"),
-        (protocol.encode(), "other 9 (protocol 900 to 901"),
+        (protocol.encode(), "other 9 (protocol 900,"),
         (apply.encode(), "apply 77"),
         (apply.encode(), "apexd"),
     ] {

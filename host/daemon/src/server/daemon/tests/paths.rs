@@ -67,7 +67,7 @@ async fn only_a_forced_put_creates_missing_directories() {
     let (buffer, view) = ui.open_window(&daemon.path("a/b/c")).await;
     ui.insert(view, 0, "new");
     let error = ui.put(buffer, false).await.unwrap_err();
-    let advice = format!("Put! creates {}", daemon.path("a/b"));
+    let advice = format!("`Put!` creates {}", daemon.path("a/b"));
     assert!(error.message.ends_with(&advice), "{error}");
     assert!(!fs::exists(daemon.path("a")).unwrap());
     ui.put(buffer, true).await.unwrap();

@@ -5,13 +5,9 @@ use apex_replica::model::entry::AttachmentKind;
 
 use crate::session::context::Context;
 
-/// Scripts and tools may always type, but a UI only while it leads, or shares the session with the
-/// one that does.
+/// Everybody may type, except a UI that only watches.
 pub(super) fn may_type(ctx: &Context, sender: AttachmentId) -> bool {
-    let leader = ctx.authority.leading_ui();
-    leader == Some(sender)
-        || ctx.authority.shares(sender) && leader.is_none_or(|ui| ctx.authority.shares(ui))
-        || !is_ui(ctx, sender)
+    ctx.authority.shares(sender) || !is_ui(ctx, sender)
 }
 
 pub(super) fn is_ui(ctx: &Context, id: AttachmentId) -> bool {

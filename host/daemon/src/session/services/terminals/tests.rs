@@ -83,10 +83,7 @@ async fn a_displaced_ui_cannot_type() {
 #[tokio::test]
 async fn the_size_and_the_clipboard_follow_the_sharing_ui_that_typed_last() {
     let mut ctx = Context::for_test();
-    let [first, second] = [1, 2].map(|number| {
-        ctx.authority.share(ConnectionId::new(number));
-        ctx.attach(number, AttachmentKind::Ui)
-    });
+    let [first, second] = [1, 2].map(|number| ctx.attach(number, AttachmentKind::Ui));
     let script = r"while read line; do printf '\033]52;c;aGk=\a'; done";
     let (mut terminals, mut events, term) = start(&mut ctx, &first, script);
     terminals.request(&mut ctx, &first, TerminalRequest::Resize(term, (30, 5)));

@@ -142,7 +142,7 @@ impl Replace {
         let base = shown.version();
         let mut places = self.places.exact(ws.node()).ok_or(ReplaceError::Changed)?;
         let is_own = ws.leads_text(self.view) && !ws.is_local(self.view);
-        let is_shared = ws.session.client.is_sharing()
+        let is_shared = ws.session.client.can_lead()
             && matches!(self.view, ViewId::Body(_))
             && sharing::shares(ws.state(), ws.session.leader_of(buffer));
         if !is_own && !is_shared {

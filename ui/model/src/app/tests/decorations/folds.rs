@@ -206,7 +206,7 @@ fn inner_folds_move_along_also_in_a_macro() {
 #[test]
 fn a_fold_moves_whole_before_its_lease_arrives() {
     let mut rig = Rig::folded();
-    rig.world.join_sharing(80, 24);
+    rig.world.join(80, 24, Takeover::Transfer);
     rig.world.act(1, "key Ctrl-End\ntype x");
     for key in ["Ctrl-Up", "Ctrl-Down", "Ctrl-Down"] {
         rig.world
@@ -400,7 +400,7 @@ fn a_fold_stays_closed_when_any_ui_moves_its_lines() {
         let mut rig = Rig::folded();
         let hidden = rig.hidden();
         rig.world.set("keys", "vim");
-        rig.world.join_sharing(80, 24);
+        rig.world.join(80, 24, Takeover::Transfer);
         rig.world.vim(ui, ":2,6m$<CR>");
         assert_eq!(rig.text().to_string(), format!("top\nlast\n{OUTER}\n"));
         assert_eq!(rig.hidden(), hidden, "{ui}");

@@ -34,7 +34,7 @@ fn every_frame_equals_one_painted_from_nothing() {
             "  ab ab ab ab ab ab ab\n",
         ];
         let mut rig = Rig::new(&(0..30).map(|_| dice.of(&lines)).collect::<String>());
-        rig.world.join_sharing(30, 12);
+        rig.world.join(30, 12, Takeover::Transfer);
         let mut items = Vec::new();
         for _ in 0..300 {
             match dice.below(16) {

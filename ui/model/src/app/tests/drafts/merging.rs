@@ -50,7 +50,6 @@ impl Room {
                 height: 14,
             },
             Takeover::Transfer,
-            true,
         );
         self.world.uis[ui]
             .app

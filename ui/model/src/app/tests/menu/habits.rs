@@ -36,7 +36,7 @@ fn a_paste_closes_the_menu_and_stays_text() {
 #[test]
 fn the_menu_is_one_uis_own_and_outlasts_the_others_typing() {
     let mut world = equipped(80);
-    world.join_sharing(80, 24);
+    world.join(80, 24, Takeover::Transfer);
     world.keys("Ctrl-K Shift-E");
     assert!(!screen(&world, 1).concat().contains("Duplicate"));
     world.act(1, "type x\nwait 5000");

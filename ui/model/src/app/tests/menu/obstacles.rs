@@ -85,7 +85,7 @@ fn a_window_stays_open_and_the_ui_stays_if_the_save_fails() {
 #[test]
 fn discarding_does_not_cover_what_another_ui_has_typed_since() {
     let mut world = with_edit("standard");
-    world.join_sharing(100, 24);
+    world.join(100, 24, Takeover::Transfer);
     world.keys("Alt-D");
     world.act(1, "type y");
     world.choose(2);

@@ -189,7 +189,7 @@ fn the_keys_after_an_interrupted_motion_are_refused() {
 fn a_reading_mode_is_shown_in_its_ui_and_can_always_be_left() {
     for way_out in ["key Esc", "key F8", "key F1", "paste secret"] {
         let mut rig = Rig::new("|");
-        rig.world.join_sharing(80, 24);
+        rig.world.join(80, 24, Takeover::Transfer);
         rig.keys("F12");
         rig.read_key();
         rig.world.pass(60_000);

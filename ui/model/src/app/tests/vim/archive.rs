@@ -49,7 +49,7 @@ fn the_first_stored_format_is_read() {
                 .store(ViewId::Top, Setting::new(key, Some(value)));
         }
         world.run();
-        world.join_sharing(80, 24);
+        world.join(80, 24, Takeover::Transfer);
         world.vim(1, keys);
         assert_eq!(world.shown(1, view), after, "{keys}");
     }
@@ -58,7 +58,7 @@ fn the_first_stored_format_is_read() {
 #[test]
 fn two_uis_keep_each_others_registers() {
     let (mut world, _) = with_file("/t/f", "|one\n");
-    world.join_sharing(80, 24);
+    world.join(80, 24, Takeover::Transfer);
     for (ui, keys) in [(0, "\"ayl"), (1, "\"byl")] {
         world.pass(2000);
         world.vim(ui, keys);
@@ -71,7 +71,7 @@ fn two_uis_keep_each_others_registers() {
 #[test]
 fn a_ui_that_is_closed_while_another_leads_stores_its_registers() {
     let (mut world, _) = with_file("/t/f", "|one\n");
-    world.join_sharing(80, 24);
+    world.join(80, 24, Takeover::Transfer);
     world.vim(0, "\"ayl");
     world.vim(1, ":e g<CR>");
     assert!(!world.uis[0].app.ws.leads_text(ViewId::Top));

@@ -211,7 +211,7 @@ fn discarding_all_edits_is_one_step_that_the_next_ui_can_undo() {
     world.vim(0, "x:w<CR>:e g<CR>inew<Esc>:b f<CR>Ac<Esc>:s/$/d/|qa!<CR>");
     let texts = |world: &World| ["/t/f", "/t/g"].map(|name| world.text_of(name).unwrap());
     assert_eq!(texts(&world), ["b\n", ""]);
-    world.join_sharing(80, 24);
+    world.join(80, 24, Takeover::Transfer);
     let state = world.uis[1].app.ws.state();
     assert!(!state.buffers().any(|(_, it)| it.is_unsaved()));
     world.vim(1, "u");
@@ -228,7 +228,7 @@ fn discarding_leaves_the_edits_of_other_uis() {
         ("gg$i2<Esc>", ":qa!<CR>", "a121\nb\n", false),
     ] {
         let (mut world, _) = with_file("/t/f", "|a\nb\n");
-        world.join_sharing(80, 24);
+        world.join(80, 24, Takeover::Transfer);
         for (ui, keys) in [(0, "A11<Esc>"), (1, others), (0, keys)] {
             world.pass(2000);
             world.vim(ui, keys);
@@ -513,7 +513,7 @@ fn other_keys_go_on_with_the_quickfix_list_after_an_edit() {
 #[test]
 fn lines_are_appended_with_the_edits_that_the_daemon_still_lacks() {
     let (mut world, _) = with_file("/t/f", "|a\nb\nc\n");
-    world.join_sharing(80, 24);
+    world.join(80, 24, Takeover::Transfer);
     world.vim(1, "GA!<Esc>");
     world.pass(2000);
     for key in notation::parse("ggI12<Esc>:2w! >>log<CR>") {

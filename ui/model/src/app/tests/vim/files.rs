@@ -39,7 +39,7 @@ fn the_keys_after_a_jump_act_in_the_named_file() {
         for has_company in [false, true] {
             let mut world = with_other(source);
             if has_company {
-                world.join_sharing(80, 24);
+                world.join(80, 24, Takeover::Transfer);
                 world.vim(1, ":e elsewhere<CR>");
             }
             type_ahead(&mut world, &format!("{keys}dd"));

@@ -220,7 +220,7 @@ fn enter_opens_the_entry_of_a_listing() {
 fn one_undo_takes_back_a_command_that_was_typed_across_takeovers() {
     let (mut world, view) = with_file("/t/f", "|one two\n");
     world.vim(0, "xcwab");
-    world.join_sharing(80, 24);
+    world.join(80, 24, Takeover::Transfer);
     world.pass(2000);
     world.vim(1, ":Tab<CR>");
     assert!(!world.uis[0].app.ws.leads_text(view));
@@ -237,7 +237,7 @@ fn one_undo_takes_back_a_command_that_was_typed_across_takeovers() {
 #[test]
 fn keys_do_not_wait_for_the_daemon() {
     let (mut world, view) = with_file("/t/f", "|one two\nthree\n");
-    world.join_sharing(80, 24);
+    world.join(80, 24, Takeover::Transfer);
     world.pass(2000);
     world.vim(1, ":Tab<CR>");
     world.uis[0].is_frozen = true;

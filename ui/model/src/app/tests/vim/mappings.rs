@@ -51,7 +51,7 @@ fn the_start_of_a_mapping_is_typed_after_a_pause_or_before_a_paste() {
 #[test]
 fn a_ui_can_differ_from_its_session() {
     let (mut world, view) = with_file("/t/f", "|ab\n");
-    world.join_sharing(80, 24);
+    world.join(80, 24, Takeover::Transfer);
     world.event(1, Event::Keys("keys = \"standard\"".into()));
     assert_eq!((world.mode(0), world.mode(1)), ("NORMAL", ""));
     world.vim(0, "i<M-p>toggle-vim<CR>x");

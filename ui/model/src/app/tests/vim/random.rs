@@ -76,7 +76,7 @@ fn disturb(world: &mut World, dice: &mut Dice) {
 
 fn run(seed: u64) {
     let (mut dice, (mut world, view), (mut alone, _)) = (Dice(seed), open(seed), open(seed));
-    world.join_sharing(80, 24);
+    world.join(80, 24, Takeover::Transfer);
     for _ in 0..40 {
         let (keys, before) = (command(&mut dice), alone.text_in(view));
         for key in notation::parse(&keys) {

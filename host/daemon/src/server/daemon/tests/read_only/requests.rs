@@ -82,7 +82,6 @@ fn denied_requests(editor: &Editor) -> Vec<Request> {
     vec![
         Request::Login(Login { variables: Vec::new(), umask: None }),
         Request::Interactive(root()),
-        Request::Share,
         Request::Active(Some(buffer)),
         Request::Restrict(label("other")),
         DaemonRequest::ListSessions.into(),
