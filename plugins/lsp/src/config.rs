@@ -20,12 +20,20 @@ pub use self::settings::merge;
 
 /// The programs that need more than their tables.
 pub const ESLINT: &str = "vscode-eslint-language-server";
+pub const JDTLS: &str = "jdtls";
+pub const RUST_ANALYZER: &str = "rust-analyzer";
 pub const TYPESCRIPT: &str = "typescript-language-server";
 pub const VUE: &str = "vue-language-server";
 
 const BUILT_IN: &str = include_str!("servers.toml");
 /// The keys that describe a program, and so apply under whatever name the user runs it.
-const PROGRAM_KEYS: [&str; 4] = ["interpreter", "language-ids", "section", "silent-if-clean"];
+const PROGRAM_KEYS: [&str; 5] = [
+    "interpreter",
+    "language-ids",
+    "section",
+    "silent-if-clean",
+    "watch",
+];
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]

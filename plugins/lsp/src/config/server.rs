@@ -43,6 +43,7 @@ pub struct ServerConfig {
     pub files: Vec<String>,
     pub roots: Vec<String>,
     pub requires: Vec<String>,
+    pub watch: Vec<String>,
     pub(super) settings: Value,
     pub initialization_options: Value,
     pub(super) section: String,
@@ -74,6 +75,7 @@ impl Default for ServerConfig {
             files: Vec::new(),
             roots: Vec::new(),
             requires: Vec::new(),
+            watch: Vec::new(),
             settings: Value::Null,
             initialization_options: Value::Null,
             section: String::new(),
@@ -162,6 +164,11 @@ impl ServerConfig {
     /// Returns the name of its program.
     pub fn program(&self) -> &str {
         program(&self.command)
+    }
+
+    /// Returns whether it has this name, or runs the program of that name.
+    pub fn is(&self, name: &str) -> bool {
+        self.name == name || self.program() == name
     }
 
     /// Returns what to do if the program is missing or broken.

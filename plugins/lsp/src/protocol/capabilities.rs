@@ -4,7 +4,7 @@ use lsp_types::notification::{
     DidChangeWatchedFiles, DidChangeWorkspaceFolders, DidSaveTextDocument, Notification as _,
 };
 use lsp_types::{FileChangeType, Registration, TextDocumentSyncKind};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use super::watchers::{Glob, Watcher};
 
@@ -47,6 +47,20 @@ impl Capabilities {
             options,
             watchers,
         });
+    }
+
+    /// Registers the watchers that a server leaves to its extension for VS Code.
+    pub fn watch(&mut self, globs: &[String], root: &str) {
+        if globs.is_empty() {
+            return;
+        }
+        let watchers = Vec::from_iter(globs.iter().map(|glob| json!({"globPattern": glob})));
+        let registration = Registration {
+            id: "apex.watch".into(),
+            method: DidChangeWatchedFiles::METHOD.into(),
+            register_options: Some(json!({"watchers": watchers})),
+        };
+        self.register(registration, root);
     }
 
     pub fn unregister(&mut self, id: &str, method: &str) {
@@ -157,7 +171,7 @@ fn combine(combined: &mut Value, other: &Value) {
 
 #[cfg(test)]
 mod tests {
-    use serde_json::{from_value, json};
+    use serde_json::from_value;
 
     use super::*;
 

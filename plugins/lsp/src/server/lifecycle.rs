@@ -12,6 +12,7 @@ use lsp_types::request::{Initialize, Request as _, Shutdown};
 use serde_json::{Value, json};
 
 use super::{Server, Status, incoming, vue};
+use crate::config::{JDTLS, RUST_ANALYZER, ServerConfig, merge};
 use crate::markup::one_line;
 use crate::protocol::message::Message;
 use crate::protocol::{capabilities, uri};
@@ -145,26 +146,51 @@ async fn run(server: &Rc<Server>, child: Child) -> String {
         .0
 }
 
-async fn initialize(server: &Rc<Server>) -> Result {
+fn client_capabilities(config: &ServerConfig) -> Value {
     let mut client: Value =
         serde_json::from_str(capabilities::CLIENT).expect("a unit test parses it");
-    if server.config.name == "clangd" {
+    if config.is("clangd") {
         // It then keeps its notes in the message, where scripts and agents get them too.
         client["textDocument"]["publishDiagnostics"]["relatedInformation"] = false.into();
     }
+    if config.is(RUST_ANALYZER) {
+        // Other servers, such as Dart's, expect another type under this name.
+        let commands = json!({"commands": ["rust-analyzer.triggerParameterHints"]});
+        client["experimental"]["commands"] = commands;
+    }
+    client
+}
 
+async fn initialization_options(server: &Server) -> Value {
+    let config = &server.config;
+    let mut options = config.initialization_options.clone();
+    if config.is(JDTLS)
+        && let Some(settings) = config.settings()
+    {
+        // It imports the project before it reads the settings that follow.
+        let mut all = json!({"settings": settings});
+        if !options.is_null() {
+            merge(&mut all, options);
+        }
+        options = all;
+    }
+    vue::add_plugin(server, &mut options).await;
+    options
+}
+
+async fn initialize(server: &Rc<Server>) -> Result {
+    let config = &server.config;
     let mut params = json!({
         "processId": null,
         "clientInfo": {"name": "apex", "version": env!("CARGO_PKG_VERSION")},
         "rootPath": server.root,
         "rootUri": uri::from_path(&server.root),
         "workspaceFolders": server.folders.borrow().describe(),
-        "capabilities": client,
+        "capabilities": client_capabilities(config),
     });
-    let config = &server.config;
-    if !config.initialization_options.is_null() {
-        params["initializationOptions"] = config.initialization_options.clone();
-        vue::add_plugin(server, &mut params["initializationOptions"]).await;
+    let options = initialization_options(server).await;
+    if !options.is_null() {
+        params["initializationOptions"] = options;
     }
     let reply = server
         .connection
@@ -177,6 +203,8 @@ async fn initialize(server: &Rc<Server>) -> Result {
     let mut documents = server.documents.borrow_mut();
     documents.encoding = Encoding::named(name).ok_or_else(unknown)?;
     server.capabilities.borrow_mut().declare(declared.clone());
+    (server.capabilities.borrow_mut()).watch(&config.watch, &server.project);
+    server.has_new_interests.set(true);
     documents.reset(Some(server.capabilities.borrow().sync_kind()));
     server.connection.notify::<Initialized>(json!({}));
     // To some servers, empty settings mean that every feature is off.

@@ -140,6 +140,44 @@ fn settings_reach_a_server_under_its_section_and_none_are_not_sent() {
 }
 
 #[test]
+fn a_server_gets_only_the_additions_to_initialize_that_are_meant_for_it() {
+    let config = table("dart", "utf-8")
+        + &table("rust-analyzer", "utf-8")
+        + &table("jdtls", "utf-8")
+        + "settings.import.gradle.enabled = false\n";
+    let names = ["a.dart", "a.rs", "A.java"];
+    let home = start(&config, &names.map(|name| (name, "")));
+    for name in names {
+        Window::open(&home, name).exec("Hover");
+    }
+
+    let [dart, rust, java] = &messages(&home, "initialize")[..] else {
+        panic!("{}", received(&home));
+    };
+    let commands = "/capabilities/experimental/commands";
+    assert_eq!(dart.pointer(commands), None);
+    assert!(rust.pointer(commands).unwrap()["commands"].is_array());
+    let options = &java["initializationOptions"];
+    assert_eq!(
+        options["settings"]["java"]["import"]["gradle"]["enabled"],
+        false
+    );
+    assert!(options["extendedClientCapabilities"].is_object());
+}
+
+#[test]
+fn a_server_hears_of_the_files_that_it_expects_the_editor_to_watch() {
+    let home = start(&table("terraform-ls", "utf-8"), &[("a.tf", "")]);
+    Window::open(&home, "a.tf").exec("Hover");
+
+    write(&home, "b.txt", "");
+    write(&home, "b.tf", "");
+    let log = wait_text("/b.tf", || received(&home));
+    assert_contains(&log, "workspace/didChangeWatchedFiles");
+    assert!(!log.contains("b.txt"), "{log}");
+}
+
+#[test]
 fn python_servers_use_the_virtual_environment_and_doctor_starts_them_only_with_trust() {
     let home = start("", &[("a.py", ""), (".venv/pyvenv.cfg", "")]);
     let script = format!("exec '{SERVER}' utf-8");
