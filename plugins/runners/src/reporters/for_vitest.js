@@ -7,7 +7,7 @@
  * @typedef {{state: string, errors?: Failure[], note?: string}} Result
  * @typedef {{id: string, name: string, filepath?: string, tasks?: Task[], result?: Result,
  *   mode: string, suite?: Task, file?: Task}} Task
- * @typedef {(files: string[], words: string[], ...rest: unknown[]) => string[]} Filter
+ * @typedef {string[] | {testFiles: string[], typecheckTestFiles: string[]}} Found
  */
 
 const { env } = /** @type {any} */ (globalThis).process;
@@ -90,17 +90,25 @@ export default class {
 
   /**
    * Has an absolute path select only itself. vitest takes it for a part of other paths too.
-   * @param {{projects?: Array<{filterFiles?: Filter}>}} vitest
+   * @param {{projects?: Array<{globTestFiles?: (words?: string[]) => Promise<Found>}>}} vitest
    */
   onInit({ projects = [] }) {
     for (const project of projects) {
-      const filter = project.filterFiles?.bind(project);
-      if (!filter) continue;
-      project.filterFiles = (files, words, ...rest) => {
+      const glob = project.globTestFiles?.bind(project);
+      if (!glob) continue;
+      project.globTestFiles = async (words = []) => {
         /** @param {string} file */
         const isMeant = (file) =>
           words.some((it) => it[0] !== "/" || `${file}/`.startsWith(it.replace(/\/?$/, "/")));
-        return filter(files, words, ...rest).filter((it) => !words?.length || isMeant(it));
+        const found = await glob(words);
+        if (words.length === 0) return found;
+        // Old versions have only one list.
+        if (Array.isArray(found)) return found.filter(isMeant);
+        return {
+          ...found,
+          testFiles: found.testFiles.filter(isMeant),
+          typecheckTestFiles: found.typecheckTestFiles.filter(isMeant),
+        };
       };
     }
   }
