@@ -9,7 +9,7 @@ use super::home::{Home, toolchains};
 /// Settings that spare rust-analyzer the work that small test projects do not need.
 pub const RUST_ANALYZER_SETTINGS: &str = "checkOnSave = false\ncachePriming.enable = false\n\
     cargo.buildScripts.enable = false\nprocMacro.enable = false\n";
-/// Keys of the table `server` that turn off the downloads of schemas and type declarations.
+/// Keys of the table `server` that turn off telemetry and downloads, such as those of schemas.
 pub const OFFLINE: &str = "\
 yaml-language-server.settings.schemaStore.enable = false
 yaml-language-server.settings.kubernetesCRDStore.enable = false
@@ -19,13 +19,20 @@ vtsls.settings.typescript.disableAutomaticTypeAcquisition = true
 tsc.settings.disableAutomaticTypeAcquisition = true
 deno.settings.suggest.imports.autoDiscover = false
 deno.settings.cacheOnSave = false
+intelephense.settings.telemetry.enabled = false
+jdtls.settings.import.gradle.enabled = false
+jdtls.settings.import.maven.offline.enabled = true
 ";
 /// The same for the servers that read such choices from their environment.
-const OFFLINE_VARIABLES: [(&str, &str); 6] = [
+const OFFLINE_VARIABLES: [(&str, &str); 9] = [
     ("CARGO_NET_OFFLINE", "true"),
+    ("CHECKPOINT_DISABLE", "1"),
+    ("DASH__SUPPRESS_ANALYTICS", "true"),
     ("DENO_NO_UPDATE_CHECK", "1"),
     ("GOPROXY", "off"),
     ("GOTOOLCHAIN", "local"),
+    // No setting keeps jdtls from fetching the list of Gradle's releases.
+    ("JAVA_TOOL_OPTIONS", "-Djdk.net.hosts.file=/dev/null"),
     ("TOMBI_OFFLINE", "true"),
     ("npm_config_offline", "true"),
 ];

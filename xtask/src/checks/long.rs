@@ -22,8 +22,8 @@ const INTEGRATION: &str = "tests/all";
 const SERVERS: &str = "gopls clangd typescript-language-server tsc ruff pylsp ty vscode \
     yaml-language-server bash-language-server docker-langserver lua-language-server taplo marksman \
     eslint tailwindcss-language-server vue-language-server basedpyright jedi-language-server vtsls \
-    deno svelteserver tombi gleam";
-/// The simulator's first seed of long worlds, of crowded ones, and of those with a file in sections.
+    deno svelteserver tombi gleam intelephense jdtls dart terraform-ls neocmakelsp";
+/// The simulator's first seed of long worlds, of crowded ones, and of those with sections.
 const FIRST_SEEDS: [u64; 3] = [1, 1_000_000_000, 2_000_000_000];
 /// How many seeds of each sort a batch has.
 const BATCH_LEN: u64 = 17_500;

@@ -69,6 +69,14 @@ impl Served {
         assert_contains(&window.exec("Diagnostics"), problem);
     }
 
+    /// Writes a file that is not open, and waits for the problem that this causes.
+    #[track_caller]
+    fn notices(&self, name: &str, contents: &str, problem: &str) {
+        let window = self.window();
+        write(&self.home, name, contents);
+        wait_text(problem, || window.run("Diagnostics").text());
+    }
+
     /// Runs a command in a new file without mistakes, with the cursor at `‸`.
     #[track_caller]
     fn changes(&self, marked: &str, command: &str, expected: &str) {
@@ -129,6 +137,8 @@ server_tests! {
     eslint("vscode-eslint-language-server", ESLINT, "Unexpected var") |served| {
         let action = "Actions Fix this no-var problem";
         served.changes("‸var b = 1;\nexport { b };\n", action, "let b = 1;\nexport { b };\n");
+        let rules = "export default [{rules: {'no-unused-vars': 'error'}}];\n";
+        served.notices("eslint.config.mjs", rules, "never used");
     };
     vue("vue-language-server", VUE, "missing end tag") |served| {
         served.finds(NOT_A_NUMBER);
@@ -158,6 +168,10 @@ server_tests! {
         let listed = Window::open(&served.home, "tsconfig.json").exec("Diagnostics");
         assert!(!listed.contains("tsconfig.json"), "{listed}");
         served.changes("{\"a\":1}\n", "Format", "{\n  \"a\": 1\n}\n");
+        write(&served.home, "schema.json", r#"{"required": ["first"]}"#);
+        write(&served.home, "b.json", r#"{"$schema": "./schema.json"}"#);
+        assert_contains(&Window::open(&served.home, "b.json").exec("Diagnostics"), "first");
+        served.notices("schema.json", r#"{"required": ["second"]}"#, "second");
     };
     yaml("yaml-language-server", [("a.yaml", "a: 1\na: 2\n")], "Map keys must be unique") |served| {
         served.changes("a:   1\r\nb:   2\r\n", "Format", "a: 1\r\nb: 2\r\n");
@@ -192,6 +206,28 @@ server_tests! {
     gleam("gleam", GLEAM, "Unknown variable") |served| {
         served.changes("pub fn   a() { 1 }\n", "Format", "pub fn a() {\n  1\n}\n");
     };
+    // Renaming and actions need a paid licence.
+    php("intelephense", PHP, "Undefined function 'nothing'") |served| {
+        served.changes("<?php\r\n$a=['😀',1];\r\n", "Format", "<?php\r\n$a = ['😀', 1];\r\n");
+    };
+    jdtls("jdtls", JAVA, "cannot convert from String to int") java;
+    dart("dart", DART, "can't be assigned to a variable of type 'int'") |served| {
+        let old = "int a‸rea(int side) => side;\r\nvar all = ['😀', area(2), '${area(3)}'];\r\n";
+        served.changes(old, "Rename surface", &renamed(old, "area", "surface"));
+        served.changes("final  b=1;\n", "Format", "final b = 1;\n");
+        let old = "import 'dart:‸io';\n\nfinal c = 1;\n";
+        served.changes(old, "Actions Remove unused import", "\nfinal c = 1;\n");
+    };
+    // The server formats with Terraform.
+    terraform("terraform-ls", TERRAFORM, "No declaration found for \"var.nothing\"") |served| {
+        served.changes("locals {\nb=\"😀\"\n}\n", "Format", "locals {\n  b = \"😀\"\n}\n");
+        served.notices("c.tf", "locals {\n  c = var.absent\n}\n", "var.absent");
+    };
+    cmake("neocmakelsp", CMAKE, "Grammar error") |served| {
+        served.changes("if(A)\nset(B 1)\nendif()\n", "Format", "if(A)\n    set(B 1)\nendif()\n");
+        let old = "set(o‸ld 1)\nmessage(${old})\n";
+        served.changes(old, "Rename new", &renamed(old, "old", "new"));
+    };
 }
 
 const ESLINT: [(&str, &str); 2] = [
@@ -223,6 +259,18 @@ const GLEAM: [(&str, &str); 2] = [
     ("src/a.gleam", "pub fn a() { nothing }\n"),
     ("gleam.toml", "name = 'a'\nversion = '1.0.0'\n"),
 ];
+const PHP: [(&str, &str); 2] = [("a.php", "<?php\nnothing();\n"), ("composer.json", "{}")];
+const JAVA: [(&str, &str); 3] = [
+    ("src/Main.java", "class Main { int a = \"b\"; }\n"),
+    ("src/Shape.java", "public class Shape {}\n"),
+    ("src/User.java", "class User { Shape shape; }\n"),
+];
+const DART: [(&str, &str); 2] = [
+    ("lib/a.dart", "int a = 'b';\n"),
+    ("pubspec.yaml", "name: a\nenvironment:\n  sdk: ^3.0.0\n"),
+];
+const TERRAFORM: [(&str, &str); 1] = [("a.tf", "locals {\n  a = var.nothing\n}\n")];
+const CMAKE: [(&str, &str); 2] = [("a.cmake", "set(A 1\n"), ("CMakeLists.txt", "project(a)\n")];
 
 fn renamed(marked: &str, old: &str, new: &str) -> String {
     marked.replace('‸', "").replace(old, new)
@@ -247,6 +295,31 @@ fn ruff(served: &Served) {
     let action = "Actions Ruff (F401): Remove unused import: `os`";
     served.changes("import o‸s\n\nprint(1)\n", action, "\nprint(1)\n");
     served.changes("a=1\r\n", "Format", "a = 1\r\n");
+}
+
+fn java(served: &Served) {
+    let old = "class B {\r\n  int a‸rea;\r\n  String all = \"😀\" + area + this.area;\r\n}\r\n";
+    served.changes(old, "Rename surface", &renamed(old, "area", "surface"));
+    served.changes(
+        "class C {\nint c=1;\n}\n",
+        "Format",
+        "class C {\n    int c = 1;\n}\n",
+    );
+    served.changes(
+        "import java.util.Map;\n\nclass D { Map<D, Bit‸Set> d; }\n",
+        "Actions Import 'BitSet' (java.util)",
+        "import java.util.BitSet;\nimport java.util.Map;\n\nclass D { Map<D, BitSet> d; }\n",
+    );
+
+    let user = Window::open(&served.home, "src/User.java");
+    user.move_after("Sha");
+    assert_contains(
+        &user.exec("Rename Form"),
+        "moved src/Shape.java to src/Form.java",
+    );
+    assert_eq!(user.text(), "class User { Form shape; }\n");
+    let moved = Window::open(&served.home, "src/Form.java");
+    assert_eq!(moved.text(), "public class Form {}\n");
 }
 
 fn rename_python(served: &Served) {
