@@ -4,9 +4,9 @@ const std = @import("std");
 
 const Kind = enum { calls, sieve, sort };
 
-pub fn main() !void {
+pub fn main(init: std.process.Init) !void {
     const allocator = std.heap.wasm_allocator;
-    const arguments = try std.process.argsAlloc(allocator);
+    const arguments = try init.minimal.args.toSlice(allocator);
     const kind = std.meta.stringToEnum(Kind, arguments[1]) orelse return error.UnknownKind;
     const count = try std.fmt.parseInt(u32, arguments[2], 10);
     const numbers = try allocator.alloc(u32, 100_000);
@@ -19,7 +19,8 @@ pub fn main() !void {
         .sort => median(numbers, index),
     };
 
-    try std.fs.File.stdout().writeAll(try std.fmt.allocPrint(allocator, "{d}\n", .{sum}));
+    const line = try std.fmt.allocPrint(allocator, "{d}\n", .{sum});
+    try std.Io.File.stdout().writeStreamingAll(init.io, line);
 }
 
 fn fibonacci(index: u32) u32 {

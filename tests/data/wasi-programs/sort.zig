@@ -2,19 +2,21 @@
 
 const std = @import("std");
 
-pub fn main() !void {
+pub fn main(init: std.process.Init) !void {
     const allocator = std.heap.wasm_allocator;
-    const input = try std.fs.File.stdin().readToEndAlloc(allocator, 1 << 24);
+    var stdin = std.Io.File.stdin().readerStreaming(init.io, &.{});
+    const input = try stdin.interface.allocRemaining(allocator, .limited(1 << 24));
 
     var words: std.ArrayList([]const u8) = .empty;
     var tokens = std.mem.tokenizeAny(u8, input, " \n");
     while (tokens.next()) |word| try words.append(allocator, word);
     std.sort.heap([]const u8, words.items, {}, isBefore);
 
-    try std.fs.File.stdout().writeAll(try std.mem.join(allocator, " ", words.items));
-    try std.fs.File.stderr().writeAll("sorted\n");
+    const sorted = try std.mem.join(allocator, " ", words.items);
+    try std.Io.File.stdout().writeStreamingAll(init.io, sorted);
+    try std.Io.File.stderr().writeStreamingAll(init.io, "sorted\n");
 
-    for (try std.process.argsAlloc(allocator)) |argument| {
+    for (try init.minimal.args.toSlice(allocator)) |argument| {
         if (std.mem.eql(u8, argument, "exit")) std.process.exit(3);
         if (std.mem.eql(u8, argument, "trap")) @panic("asked to trap");
     }
