@@ -15,7 +15,7 @@ use super::wire::PROTOCOL;
 use super::{ClientMessage, ServerMessage};
 use crate::dice::Dice;
 
-/// The hash of each protocol's schema. Only add rows.
+/// The hash of each protocol's schema. The row of a protocol that was released never changes.
 const SCHEMAS: &[(u16, &str)] = &[(3, "")];
 /// Enough walks to reach every variant, which the test checks.
 const WALK_COUNT: usize = 20_000;
@@ -324,10 +324,10 @@ fn the_schema_changes_only_with_the_protocol_number() {
     assert_eq!(walker.variants, BTreeMap::new(), "raise WALK_COUNT");
     let schema = Vec::from_iter(walker.schema).join("\n");
     let hash = &blake3::hash(schema.as_bytes()).to_hex()[..16];
-    assert_eq!(
-        SCHEMAS.last(),
-        Some(&(PROTOCOL, hash)),
-        "the messages have changed: raise PROTOCOL, and add a row to SCHEMAS"
+    assert!(
+        SCHEMAS.last() == Some(&(PROTOCOL, hash)),
+        "the messages have changed, and their hash is {hash}. If protocol {PROTOCOL} is released, \
+         raise PROTOCOL in wire.rs and add a row to SCHEMAS in schema.rs. Otherwise change the last row."
     );
     assert!(SCHEMAS.is_sorted_by(|earlier, later| earlier.0 < later.0));
 }
