@@ -1,8 +1,4 @@
 //! The commands of `apex`, run for real: the built programs, a daemon that they start.
-#![expect(
-    clippy::unwrap_used,
-    reason = "a test that cannot go on fails where it stands"
-)]
 
 use std::fs;
 use std::io::{BufRead, BufReader, Read, Write};

@@ -1,9 +1,4 @@
 //! Tests that keep the manual true. With `APEX_BLESS=1` they rewrite its generated parts.
-#![expect(
-    clippy::unwrap_used,
-    clippy::panic,
-    reason = "a failure in a helper fails its test"
-)]
 
 use std::fs;
 use std::path::{Path, PathBuf};

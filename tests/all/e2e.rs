@@ -1,10 +1,5 @@
 //! The main job, end to end: the built daemon, its screen in a terminal, the bundled tool, real
 //! files. Nothing is a stand-in, and nothing waits for time.
-#![expect(
-    clippy::unwrap_used,
-    clippy::panic,
-    reason = "a test that cannot go on fails where it stands"
-)]
 
 mod addresses;
 mod causes;

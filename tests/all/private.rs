@@ -1,8 +1,4 @@
 //! What apex makes is for its user alone.
-#![expect(
-    clippy::unwrap_used,
-    reason = "a test that cannot go on fails where it stands"
-)]
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt;

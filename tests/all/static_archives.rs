@@ -1,5 +1,4 @@
 //! The static archives, on machines that could not have built them.
-#![expect(clippy::unwrap_used, reason = "a test fails where it cannot continue")]
 
 use std::env::consts::ARCH;
 use std::fs;

@@ -1,5 +1,4 @@
 //! A terminal window shows each cell and the cursor where the emulator has them.
-#![expect(clippy::unwrap_used, reason = "a test fails where it cannot continue")]
 
 use apex_core::replica::terminals;
 use apex_core::replica::windows;

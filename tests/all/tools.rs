@@ -1,10 +1,5 @@
 //! Tools that do what no tool should, beside one that works: the built daemon, its screen in a
 //! terminal, real components. What became of each is in `apex tools`.
-#![expect(
-    clippy::unwrap_used,
-    clippy::panic,
-    reason = "a test that cannot go on fails where it stands"
-)]
 
 mod accidents;
 mod agent;

@@ -5,10 +5,13 @@
 //! 2. What a part started ends with it.
 //!
 //! Read in this order; a module imports only modules above it.
-#![expect(
-    clippy::unwrap_used,
-    clippy::panic,
-    reason = "a test that cannot go on fails where it stands; everything here panics for that alone"
+#![cfg_attr(
+    not(test),
+    expect(
+        clippy::unwrap_used,
+        clippy::panic,
+        reason = "a test that cannot go on fails where it stands"
+    )
 )]
 
 pub mod agent;

@@ -34,7 +34,11 @@ impl Attributes {
     /// Parses the output of [`LIST_ATTRIBUTES`] and [`LIST_SETTINGS`].
     pub fn parse(attributes: &str, settings: &str) -> Self {
         let fields: Vec<&str> = attributes.split('\0').collect();
-        let attributes: BTreeMap<_, _> = fields.chunks_exact(3).map(|f| (f[1], f[2])).collect();
+        let (rows, _) = fields.as_chunks();
+        let attributes: BTreeMap<_, _> = rows
+            .iter()
+            .map(|[_, name, value]| (*name, *value))
+            .collect();
         let attribute = |name| attributes.get(name).copied();
         let settings: BTreeMap<_, _> = settings
             .split('\0')

@@ -403,7 +403,6 @@ impl History<'_> {
     }
 
     async fn ask<T: Payload>(&mut self, request: Typed<VersionRequest, T>) -> Result<T, CliError> {
-        let request = request;
         self.following.ask_typed(WHAT, request).await
     }
 

@@ -222,7 +222,6 @@ enum Command {
 }
 
 /// Runs the program and returns its exit code.
-#[must_use]
 pub fn main() -> ExitCode {
     if let Some(code) = apex_sys::askpass::run_if_invoked().or_else(login_shell::run_if_invoked) {
         return code;

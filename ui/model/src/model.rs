@@ -215,7 +215,7 @@ impl Model {
                 self.phase = Phase::Ending { exit, deadline };
             }
             (Some(Exit::Fail(_) | Exit::Restart), Phase::Ending { deadline, .. }) => {
-                *deadline = self.now
+                *deadline = self.now;
             }
             _ => {}
         }

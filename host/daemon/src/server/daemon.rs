@@ -294,7 +294,7 @@ impl Daemon {
             }
             DaemonRequest::ImportSession(path, label) => self.import(reply.clone(), path, label)?,
             DaemonRequest::Status => {
-                reply.send(TypedDaemonRequest::status().encode(&self.status()))
+                reply.send(TypedDaemonRequest::status().encode(&self.status()));
             }
             DaemonRequest::SettingsFile => {
                 answer_later(reply, settings_file::create(self.config.paths.settings()));

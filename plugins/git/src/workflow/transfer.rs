@@ -23,7 +23,10 @@ pub async fn run(ctx: Context<'_>, activity: &str, git: Program) -> Outcome<Ende
     let top_row = &ctx.shared.top_row;
     let show = |text: String| top_row.borrow_mut().set_progress(ctx.at, Some(text));
     show(activity.into());
-    let hint = Some("k in the git menu cancels").filter(|_| ctx.call.is_interactive());
+    let hint = ctx
+        .call
+        .is_interactive()
+        .then_some("k in the git menu cancels");
     top_row.borrow_mut().notify(hint);
 
     let mut running = Running::new(&git, process);

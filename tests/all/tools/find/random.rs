@@ -54,7 +54,6 @@ fn files_and_grep_agree_with_git() {
     }
 }
 
-#[expect(clippy::print_stdout, reason = "shows the seed that fails")]
 fn check(ws: &mut Workspace, seed: u64) {
     println!("seed {seed}");
     let root = ws.path(&seed.to_string());

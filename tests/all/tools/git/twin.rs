@@ -294,10 +294,6 @@ pub(super) fn compare_seeds(new_home: fn() -> Home, seeds: Range<u64>) {
     assert!(missed.is_empty(), "{missed:?}");
 }
 
-#[expect(
-    clippy::print_stdout,
-    reason = "a failure shows the operations that led to it"
-)]
 fn compare_twins(new_home: fn() -> Home, seed: u64, tally: &mut Tally) {
     let random = &mut StdRng::seed_from_u64(seed);
     let set_up = SET_UPS.iter().map(|lines| *lines.choose(random).unwrap());

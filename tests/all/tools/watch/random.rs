@@ -22,7 +22,6 @@ fn clean_buffers_converge_to_their_files() {
     (0..of_run((2, 40))).for_each(run);
 }
 
-#[expect(clippy::print_stdout, reason = "shows the steps of a failing seed")]
 fn run(seed: u64) {
     let mut random = StdRng::seed_from_u64(seed);
     let home = Home::new();

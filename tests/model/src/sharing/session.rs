@@ -412,10 +412,10 @@ impl Session {
             if self.leases[shard].holder.is_none() {
                 let usable = |ui: &Ui| self.is_available(*ui, Flaw::SuspendedHeir);
                 self.leases[shard].holder = leader.filter(usable).or(heir);
-            } else if let Some(leader) = leader.filter(|_| cancelled.contains(&shard)) {
-                if self.has(Flaw::ReleasedToLeader) {
-                    self.transfer(shard, leader, Cause::Polite);
-                }
+            } else if let Some(leader) = leader.filter(|_| cancelled.contains(&shard))
+                && self.has(Flaw::ReleasedToLeader)
+            {
+                self.transfer(shard, leader, Cause::Polite);
             }
         }
     }

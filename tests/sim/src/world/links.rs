@@ -130,7 +130,7 @@ impl World {
             match link.daemon_frames.next_client() {
                 Ok(None) => return,
                 Ok(Some(ClientMessage::Request(request_id, request))) => {
-                    self.admit(id, request_id, request)
+                    self.admit(id, request_id, request);
                 }
                 Ok(Some(message)) => self.hear(id, &message),
                 Err(error) => {

@@ -121,6 +121,7 @@ fn make_raw() -> io::Result<Modes> {
     Ok(modes)
 }
 
+#[expect(clippy::disallowed_methods, reason = "it replaces this process")]
 fn execute(
     context: &Context,
     request: &Request,

@@ -104,7 +104,7 @@ impl TerminalViews {
     /// sizes of several UIs, so it needs even one that the terminal has already.
     fn resize(&mut self, ws: &mut Workspace) {
         for (id, known) in self.known.iter_mut() {
-            if !ws.state().term(*id).is_some_and(|term| term.is_running()) {
+            if !ws.state().term(*id).is_some_and(Term::is_running) {
                 continue;
             }
             let wanted = ws

@@ -454,7 +454,7 @@ fn with_lines(scene: &mut Scene<'_>, line: &Line<'_>, form: Form) -> Result<Call
     Ok(Call {
         range,
         address_count: addresses.len(),
-        lines: Vec::from([first..=last]),
+        lines: vec![first..=last],
         count: None,
         is_forced: false,
         is_vertical: line.modifiers.is_vertical,

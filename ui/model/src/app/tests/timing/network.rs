@@ -245,10 +245,10 @@ impl Network {
     fn receive(&mut self, ui: usize, message: Upward) {
         match message {
             Upward::Request(id, Request::Subscribe(Topic::ToolChannel)) => {
-                self.links[ui].channel = id
+                self.links[ui].channel = id;
             }
             Upward::Request(_, Request::Tool(ToolRequest::Message(message))) => {
-                self.tool.hear(message)
+                self.tool.hear(message);
             }
             Upward::Request(..) => {}
             Upward::Message(message) => self.world.tell_daemon(ui, message),

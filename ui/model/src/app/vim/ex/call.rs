@@ -73,7 +73,7 @@ impl Call<'_> {
     /// Makes the whole text the default range.
     pub(super) fn or_whole(&mut self, cx: &Context<'_>) {
         if self.range.is_none() {
-            self.lines = Vec::from([0..=lines::last(cx.text())]);
+            self.lines = vec![0..=lines::last(cx.text())];
         }
     }
 
@@ -85,9 +85,7 @@ impl Call<'_> {
                 self.address_count += 1;
                 let first = self.ends().1;
                 self.lines =
-                    Vec::from(
-                        [first..=first.saturating_add(count - 1).min(lines::last(cx.text()))],
-                    );
+                    vec![first..=first.saturating_add(count - 1).min(lines::last(cx.text()))];
             }
             _ => return Err(format!("unexpected text: {}", text.trim()).into()),
         }

@@ -48,7 +48,7 @@ pub(super) fn select<'a>(
             return Err("a :global within another takes no range; remove it".into());
         }
         let current = lines::number(cx.text(), cx.selections().primary().head);
-        call.lines = Vec::from([current..=current]);
+        call.lines = vec![current..=current];
     }
     let text = cx.text();
     let (first, last) = call.ends();
