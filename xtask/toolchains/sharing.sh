@@ -2,7 +2,7 @@
 # Installs the registry and the SDKs of MCP and ACP that the tests use: sharing.sh FOLDER
 set -eu
 mcp=2.4.1
-acp=1.1.0
+acp=1.2.0
 mkdir -p "$1/bin"
 cd "$1"
 
