@@ -5,14 +5,6 @@
 //! 2. What a part started ends with it.
 //!
 //! Read in this order; a module imports only modules above it.
-#![cfg_attr(
-    not(test),
-    expect(
-        clippy::unwrap_used,
-        clippy::panic,
-        reason = "a test that cannot go on fails where it stands"
-    )
-)]
 
 pub mod agent;
 

@@ -17,14 +17,6 @@
 //! | `result` | The reply |
 //!
 //! Without a script, hover returns the server's copy of the document as a JSON string.
-#![cfg_attr(
-    not(test),
-    expect(clippy::unwrap_used, reason = "it crashes on a wrong message")
-)]
-#![cfg_attr(
-    not(test),
-    expect(clippy::print_stderr, reason = "the server has a log")
-)]
 #![expect(clippy::disallowed_methods, reason = "the server can be made slow")]
 
 use std::collections::BTreeMap;
