@@ -57,6 +57,11 @@ impl Repository {
         Ok(format!("{}/{}", self.root, argument(path)?))
     }
 
+    /// Returns the id of the tree without files, which depends on the repository's hash function.
+    pub async fn empty_tree(&self) -> Result<String> {
+        self.git("hash-object -t tree --stdin").text().await
+    }
+
     pub async fn status(&self) -> Result<Status> {
         self.status_with(Ignored::Omitted).await
     }

@@ -94,7 +94,7 @@ pub async fn squash_range(ctx: Context<'_>, range: Range, keeps_messages: bool) 
 async fn tree_below(ctx: Context<'_>, commit: &Commit) -> Outcome {
     Ok(match commit.parents.first() {
         Some(parent) => Commit::find(&ctx.at.root, parent).await?.tree,
-        None => ctx.at.git("hash-object -t tree --stdin").text().await?,
+        None => ctx.at.empty_tree().await?,
     })
 }
 

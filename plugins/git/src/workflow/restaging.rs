@@ -21,7 +21,7 @@ pub async fn run(at: &Repository, before: &State) -> Result {
         return Ok(());
     }
 
-    let empty_tree = at.git("hash-object -t tree --stdin").text().await?;
+    let empty_tree = at.empty_tree().await?;
     let trees = [before, &after].map(|state| state.commit.as_deref().unwrap_or(&empty_tree));
     let output = at.git(LIST_DIFFERENCES).arguments(&trees).read().await?;
     // Each path follows a field with its modes and objects.
