@@ -33,7 +33,7 @@ pub async fn again(ctx: Context<'_>, message: &str) -> Outcome {
     if !message.is_empty() {
         return commit_argument(ctx, &window(ctx, Purpose::New), message).await;
     }
-    match window_of(ctx).or_else(|| MessageWindow::all(ctx.at).pop()) {
+    match latest_window(ctx) {
         Some((window, buffer)) => commit_window(ctx, &window, &buffer).await,
         None => fail("there is no message; run `Commit` and write one first"),
     }
@@ -41,7 +41,16 @@ pub async fn again(ctx: Context<'_>, message: &str) -> Outcome {
 
 /// Returns whether [`command`] would finish a step of a rebase.
 pub fn is_for_step(ctx: Context<'_>) -> bool {
-    window_of(ctx).is_some_and(|(window, _)| matches!(window.purpose, Purpose::Step(_)))
+    window_of(ctx).is_some_and(|(window, _)| window.is_for_step())
+}
+
+/// Returns whether [`again`] would.
+pub fn is_again_for_step(ctx: Context<'_>, message: &str) -> bool {
+    message.is_empty() && latest_window(ctx).is_some_and(|(window, _)| window.is_for_step())
+}
+
+fn latest_window(ctx: Context<'_>) -> Option<(MessageWindow, BufferInfo)> {
+    window_of(ctx).or_else(|| MessageWindow::all(ctx.at).pop())
 }
 
 fn window_of(ctx: Context<'_>) -> Option<(MessageWindow, BufferInfo)> {

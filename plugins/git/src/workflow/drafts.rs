@@ -92,6 +92,9 @@ impl MessageWindow {
         let Some(buffer) = self.buffer() else {
             return Ok(());
         };
+        // The hint invites typing, so it appears only when the keys go to the message.
+        tasks::propose(&[Change::Show((buffer.id, address))]).await?;
+
         let mut hint = String::from(match self.purpose {
             Purpose::New => "Ctrl-S commits",
             Purpose::Amend(_) => "Ctrl-S amends",
@@ -103,9 +106,11 @@ impl MessageWindow {
         }
         let mut layer = Layer::default();
         layer.end_of_line((0..0).into(), "ui.virtual", hint);
-        layer.show(buffer.id, buffer.version, "hint")?;
-        let show = [Change::Show((buffer.id, address))];
-        tasks::propose(&show).await.map(drop)
+        layer.show(buffer.id, buffer.version, "hint")
+    }
+
+    pub const fn is_for_step(&self) -> bool {
+        matches!(self.purpose, Purpose::Step(_))
     }
 
     /// Returns whether the draft was stored or removed.

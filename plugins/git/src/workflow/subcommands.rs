@@ -67,10 +67,14 @@ pub fn takes_commit(line: &str) -> bool {
     line == "commits" || COMMITS[1..].iter().any(|(name, _)| *name == line)
 }
 
-/// Runs `Commit`. After the message for a step of a rebase, the rebase goes on.
+/// Runs `Commit`.
 pub async fn run_commit(ctx: Context<'_>) -> Outcome {
     let is_for_step = commit::is_for_step(ctx);
-    let outcome = commit::command(ctx).await;
+    after_commit(ctx, commit::command(ctx).await, is_for_step).await
+}
+
+/// After the message for a step of a rebase, the rebase goes on.
+async fn after_commit(ctx: Context<'_>, outcome: Outcome, is_for_step: bool) -> Outcome {
     if outcome.is_err() || !is_for_step {
         return outcome;
     }
@@ -154,10 +158,14 @@ async fn dispatch(ctx: Context<'_>, line: &str) -> Outcome {
     }
 }
 
-async fn without_hooks(mut ctx: Context<'_>, line: &str) -> Outcome {
+async fn without_hooks(hooked: Context<'_>, line: &str) -> Outcome {
+    let mut ctx = hooked;
     ctx.skips_hooks = true;
     match split(line)? {
-        ("" | "commit", message) => commit::again(ctx, message).await,
+        ("" | "commit", message) => {
+            let is_for_step = commit::is_again_for_step(ctx, message);
+            after_commit(hooked, commit::again(ctx, message).await, is_for_step).await
+        }
         ("amend", message) if !message.is_empty() => commit::amend(ctx, message).await,
         ("fixup", revision) => rewrite::fixup(ctx, revision).await,
         _ => fail("`Git no-verify` takes `commit [MESSAGE]`, `amend MESSAGE` or `fixup [COMMIT]`"),

@@ -61,6 +61,23 @@ pub(super) fn write_each_message(home: Home) {
 }
 
 #[test]
+fn a_rebase_goes_on_after_a_message_that_is_committed_without_hooks() {
+    let mut editor = start(&[THREE]);
+    rebase_with(&editor, "HEAD~3", &["reword"]);
+    install(&editor, "commit-msg", "false");
+    editor.command("Git continue");
+    editor.ui.wait_for(&format!("# x  {HINT}"));
+
+    exec_in(&editor, "+Message", "Edit ,c/worded/");
+    assert_eq!(exec_in(&editor, "+Message", "Commit").code, Some(1));
+    let ended = exec_in(&editor, "+Message", "Git no-verify commit");
+
+    assert_eq!(ended.text(), "finished the rebase\n", "{ended:?}");
+    let expected = "Bea: # z / Bea: # y / Bea: worded / Bea: base /";
+    assert_eq!(sh(&editor.home, MESSAGES), expected);
+}
+
+#[test]
 fn a_step_that_had_conflicts_opens_its_message_only_if_it_is_to_be_reworded() {
     let mut editor = start(&[
         "git branch other; for n in 1 2; do echo $n >a; git commit -am c$n --author='Al <a@a>'; done
