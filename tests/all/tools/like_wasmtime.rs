@@ -105,7 +105,7 @@ fn interpreter(file: &str) -> PathBuf {
 }
 
 #[test]
-fn both_runtimes_have_the_same_major_version() {
+fn the_stock_runtime_is_at_most_one_major_version_behind() {
     if is_left_to_long(PART) {
         return;
     }
@@ -115,8 +115,11 @@ fn both_runtimes_have_the_same_major_version() {
         .unwrap();
     let (major, _) = pinned.split_once('.').unwrap();
     let installed = fs::read_to_string(running::directory("wasmtime").join("installed")).unwrap();
+    // The build on PyPI appears some time after the crate.
+    let major: u32 = major.parse().unwrap();
+    let is_installed = |version: u32| installed.contains(&format!("wasmtime=={version}."));
     assert!(
-        installed.contains(&format!("wasmtime=={major}.")),
+        is_installed(major) || is_installed(major - 1),
         "pin wasmtime {major} in xtask/toolchains/running.sh"
     );
 }
