@@ -1,7 +1,7 @@
 //! Panels: a tool's read-only lists and trees, each in a scratch buffer with a [`Dock`] record.
 //!
 //! 1. Each row is a line that starts with a space, followed by its indentation and its expander.
-//!    The text alone thus describes the tree, and an older UI can show it.
+//!    The text alone thus describes the tree, and a script can read it.
 //! 2. The current row is the line of the dot, which lies after that space. No edit touches the
 //!    space while its row exists, so the dot stays in its row when others come and go.
 //! 3. A row's other parts are text too: a check box follows the expander, and a tab precedes each

@@ -111,7 +111,7 @@ pub enum Step {
     Action(String),
     /// Enters one of the tool's modes, or leaves it if the name is empty.
     Mode(String),
-    /// The command has failed. `Finish` follows, because older UIs skip this.
+    /// The command has failed. `Finish` follows.
     Fail,
     /// The command continues in the background, so later keys need not wait for it.
     Background,

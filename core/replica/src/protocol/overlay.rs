@@ -159,7 +159,7 @@ pub enum Event {
         buffer: BufferId,
         version: Version,
     },
-    /// It goes only to tools that provide hovers, which an older daemon has none of.
+    /// It goes only to tools that provide hovers.
     Hover(HoverRequest),
 }
 

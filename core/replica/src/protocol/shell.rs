@@ -9,8 +9,7 @@ use serde::{Deserialize, Serialize};
 /// The name of the window in a project root that shows the latest build.
 pub const BUILD_WINDOW: &str = "+Build";
 
-/// Among the variables of a command, this one has the user's `$SHELL` run it. An older
-/// daemon uses `sh` all the same.
+/// Among the variables of a command, this one has the user's `$SHELL` run it.
 pub const USER_SHELL: &str = "APEX_USER_SHELL";
 
 /// The environment of a client process on the daemon's machine.

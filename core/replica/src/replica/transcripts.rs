@@ -11,7 +11,7 @@ use crate::text::Span;
 use crate::text::edit::{self, Bias, Splice};
 
 /// Returns the insertion for output that is proposed as an empty edit and an append. It goes where
-/// the text ended in the edit's version. An older leader simply appends it.
+/// the text ended in the edit's version.
 pub(super) fn output_of(node: &Node, proposal: &Proposal) -> Option<(BufferId, Splice)> {
     let [
         Change::Edit {

@@ -3,8 +3,8 @@
 //! 1. Rows change by ordinary proposals, several of which can be undecided. Only the tool edits the
 //!    buffer, so the version that each one produces is known in advance.
 //! 2. A command names the version that the user saw, which selects the rows to look its row up in.
-//! 3. Each version that arrives is compared with its rows. If they differ, as when an older UI lets
-//!    the user type, all versions are forgotten. A command then gets no row instead of a wrong one.
+//! 3. Each version that arrives is compared with its rows. If they differ, all versions are
+//!    forgotten. A command then gets no row instead of a wrong one.
 //! 4. Whenever no proposal is undecided, a buffer that lacks the latest rows is repaired.
 
 mod past;

@@ -206,7 +206,6 @@ impl Session {
     pub(super) async fn release(&mut self) {
         let borrowed = std::mem::take(&mut self.borrowed);
         for id in &borrowed {
-            // With an old daemon, they stay until the agent leaves.
             if self.request(AgentRequest::Unload(*id)).await.is_err() {
                 return;
             }

@@ -315,7 +315,7 @@ fn select_row(cx: &mut Context<'_>, view: ViewId, rows: &[Row], id: Option<&str>
     cx.select(view, Span::at(at))
 }
 
-/// Returns a list's buffer. It replaces an output window of that name, as older UIs make them.
+/// Returns a list's buffer. It replaces an output window of that name.
 fn buffer_for(cx: &mut Context<'_>, list: &List) -> Result<BufferId> {
     let state = cx.env.state().clone();
     let node = cx.env.node_mut();

@@ -145,7 +145,6 @@ fn mark(cx: &mut Context<'_>, name: String) -> Result {
     let message = format!("marked; `History since {name}` will list the changes");
     let directory = cx.task().directory.clone();
 
-    // The answer is not decoded, because an older daemon sends no summary.
     let request = Request::Versions(VersionRequest::Mark { directory, name });
     send(cx, request, move |cx, _| {
         cx.say(&message);

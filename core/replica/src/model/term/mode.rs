@@ -29,7 +29,7 @@ pub const JOBS: u64 = 1 << 14;
 /// Mouse motion is sent even while no button is down (`?1003`).
 pub const MOTION: u64 = 1 << 15;
 /// Where the number of finished commands begins: 16 bits that wrap around. No entry has a field
-/// for it, and older clients ignore the bits that they do not know.
+/// for it.
 pub const FINISHED_SHIFT: u32 = 32;
 /// Where the shape of the cursor begins: three bits, numbered as in DECSCUSR; 0 is the default.
 pub const CURSOR_SHIFT: u32 = 8;

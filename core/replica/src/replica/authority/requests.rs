@@ -163,8 +163,7 @@ impl Authority {
     ) -> Result<Answer, ErrorMessage> {
         let is_tool = self.is_tool(from);
         admit(&mut self.node, from, is_tool, &mut op)?;
-        // The tool would act at positions of a text that only this UI has. An older UI would not
-        // send the command again.
+        // The tool would act at positions of a text that only this UI has.
         if let MetaOp::Exec(exec) = &op
             && !exec.is_look
             && self.mirrors.has_forked_in(from, exec.buffer)

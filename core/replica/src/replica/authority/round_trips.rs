@@ -1,6 +1,6 @@
 //! Measures how far away each sharing UI is, so that a slow link is not taken for a frozen UI.
 //!
-//! A measurement is a few empty proposals in a row, which every released client answers. The
+//! A measurement is a few empty proposals in a row, which every client answers. The
 //! second slowest answer counts, because one download or stall says nothing about the link. A UI is
 //! measured when it connects, and again after each missed deadline, in case its link is slower now.
 

@@ -37,8 +37,7 @@ impl Inheritance {
         for stored in core::mem::take(&mut self.waiting) {
             let author = stored.author();
             let record = RETURNED_AS.at(author);
-            // An older daemon only stores the record.
-            let is_gone = !node.is_attached(author) || record.get(node.state.meta()).is_some();
+            let is_gone = !node.is_attached(author);
             if !is_gone && self.claimed.insert(author) {
                 out.push(ClientMessage::MetaRequest {
                     request: RequestId::default(),

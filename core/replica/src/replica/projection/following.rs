@@ -189,15 +189,13 @@ fn pass_arrived(sent: &[Stroke], changes: Vec<Change>) -> Result<Vec<Change>, Ob
     }
 }
 
-/// Removes the strokes that a change has applied. An older leader applies all of them as one.
+/// Removes the first stroke if a change has applied it.
 fn take_arrived(strokes: &mut Vec<Stroke>, change: &[Splice]) -> bool {
-    let count = match strokes.first() {
-        Some(first) if first.splices == change => 1,
-        _ if stroke::composed(strokes) == change => strokes.len(),
-        _ => 0,
-    };
-    strokes.drain(..count);
-    count > 0
+    let has_arrived = strokes.first().is_some_and(|it| it.splices == change);
+    if has_arrived {
+        strokes.remove(0);
+    }
+    has_arrived
 }
 
 /// Carries strokes over changes, unless they overlap. The sent ones go separately, as they do at

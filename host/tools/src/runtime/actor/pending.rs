@@ -266,7 +266,7 @@ impl PendingRequests {
         manifest: &Manifest,
         state: &State,
     ) {
-        // Elsewhere, and for released UIs, such a command stays with the general tool.
+        // Elsewhere, such a command stays with the general tool.
         let is_local = |name: &str| {
             let provision = ToolRole::of_command(name).and_then(|role| manifest.roles.get(&role));
             !manifest.languages.is_empty()

@@ -250,7 +250,7 @@ fn a_foreign_edit_gives_no_row_and_is_repaired() {
     link.settle();
     let (id, typed) = (link.exec().buffer, edit::Splice::new(Span::at(0), "x\n"));
     assert!(rewriting::set_scratch_text(&mut link.node, id, "x").is_err());
-    // An older UI does not know that the buffer is read-only.
+    // The text changes behind the tool's back.
     let (splices, group, dot) = (typed.into(), None, None);
     let op = BufferOp::Edit {
         splices,

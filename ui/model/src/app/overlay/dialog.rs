@@ -206,8 +206,7 @@ impl Dialogs {
         }
     }
 
-    /// Returns whether a tool is answering the user's last input, and so may take keys. An older
-    /// daemon does not name the command.
+    /// Returns whether a tool is answering the user's last input, and so may take keys.
     pub(crate) fn is_invited(&self, tool: &str, command: Option<RequestId>) -> bool {
         self.invited
             .as_ref()

@@ -16,7 +16,6 @@ use std::collections::BTreeMap;
 use apex_replica::ids::{BufferId, ProposalId, Version};
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::{BufferKind, SaveCause, Saved};
-use apex_replica::model::format::ENCODING;
 use apex_replica::model::proposal::{Change, Outcome, Refusal};
 use apex_replica::protocol::typed::AnswerCodec;
 use apex_replica::protocol::{Answer, ErrorCode, ErrorMessage};
@@ -55,8 +54,6 @@ struct Requests {
     opens: Vec<Reopen>,
     /// The version whose unsaved edits may be discarded.
     version: Version,
-    /// Set when the leader turned out to be too old to record an encoding.
-    is_raw: bool,
     /// Set if one of them is a merge, which is answered with the number of conflicts.
     merge: Option<AnswerCodec<usize>>,
 }
@@ -190,7 +187,7 @@ impl Reloads {
             Ok(buffer) => buffer,
             Err(error) => return self.finish(ctx, id, requests, &Err(error)),
         };
-        let (listed, is_raw) = (tracker.listing(id, buffer), requests.is_raw);
+        let listed = tracker.listing(id, buffer);
         let goal = if requests.merge.is_some() {
             Goal::Merge(tracker.merge_base(id))
         } else {
@@ -211,7 +208,7 @@ impl Reloads {
         self.running.insert(id, reload);
         let state = ctx.state().clone();
         self.mailbox
-            .post_result(move || Compared(id, compare(&state, id, &listed, is_raw, goal)));
+            .post_result(move || Compared(id, compare(&state, id, &listed, goal)));
     }
 
     pub(super) fn compared(
@@ -291,16 +288,9 @@ impl Reloads {
     }
 
     /// Records a reload whose steps have all been applied.
-    fn complete(&mut self, ctx: &mut Context, tracker: &mut Tracker, mut reload: Reload) {
+    fn complete(&mut self, ctx: &mut Context, tracker: &mut Tracker, reload: Reload) {
         let id = reload.buffer;
         let buffer = ctx.state().buffer(id);
-        let is_utf8 = buffer.is_some_and(|buffer| buffer.setting(ENCODING).is_none());
-        let mut settings = reload.difference.settings.iter();
-        if is_utf8 && settings.any(|new| new.key == ENCODING && new.value.is_some()) {
-            // An older leader ignored the setting, so Put would convert the decoded text.
-            reload.requests.is_raw = true;
-            return self.restart(reload);
-        }
         self.grown.retain(|id, _| ctx.state().buffer(*id).is_some());
         self.grown
             .extend(reload.difference.hashed.map(|it| (id, it)));
@@ -324,7 +314,6 @@ impl Reloads {
         let waiting = self.enqueue(reload.buffer, reload.version);
         waiting.clients.extend(reload.requests.clients);
         waiting.opens.extend(reload.requests.opens);
-        waiting.is_raw |= reload.requests.is_raw;
         waiting.merge = waiting.merge.or(reload.requests.merge);
     }
 

@@ -86,7 +86,7 @@ impl Calls<'_> {
                 protected.secret.withdraw(is_closed);
                 protected.choice.withdraw_offer(is_closed);
             }
-            // This names no request, so it counts only with a daemon that sends no steps.
+            // This names no request, so the steps of a running call take precedence.
             Update::CommandFinished(_) if self.running.awaits_tool() => return,
             _ => {}
         }

@@ -1,4 +1,4 @@
-//! The recent changes: as rows for `+Changes`, and as diffs for scripts and older UIs.
+//! The recent changes: as rows for `+Changes`, and as diffs for scripts.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;

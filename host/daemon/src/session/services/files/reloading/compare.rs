@@ -113,13 +113,11 @@ impl Difference {
     }
 }
 
-/// Compares a buffer with the disk. `listed` is the previous listing of a directory, and `is_raw`
-/// turns off the detection of encodings.
+/// Compares a buffer with the disk. `listed` is the previous listing of a directory.
 pub(super) fn compare(
     state: &State,
     id: BufferId,
     listed: &str,
-    is_raw: bool,
     goal: Goal,
 ) -> Result<Difference, ErrorMessage> {
     let buffer = state
@@ -144,11 +142,7 @@ pub(super) fn compare(
             splices
         }
         Found::File(reader) => {
-            let file = if is_raw {
-                TextFile::Streamed(reader)
-            } else {
-                TextFile::reload(reader, buffer).map_err(system)?
-            };
+            let file = TextFile::reload(reader, buffer).map_err(system)?;
             difference.settings = vec![ENCODING.replace(file.charset().setting())];
             let (text, loaded) = file.read_all().map_err(system)?;
             let known = Known {

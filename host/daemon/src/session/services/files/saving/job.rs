@@ -312,7 +312,7 @@ impl Job {
         charset.encode(&text).map(Some)
     }
 
-    /// Finds the file's BOM after an older UI or a tool has inserted text before it. If the buffer
+    /// Finds the file's BOM after a tool has inserted text before it. If the buffer
     /// has fewer U+FEFF than the file, the BOM was deleted and the others are content.
     fn displaced_bom(&self, charset: Charset) -> Option<Span> {
         let text = self.part.is_none().then(|| self.buffer.text())?;
