@@ -156,12 +156,8 @@ fn a_cycle_between_folders_is_found_where_the_files_have_none() {
 
 #[test]
 fn no_crate_has_a_cycle_between_folders() {
-    // The adapter is above both protocols, although its file is inside one.
-    let exempt = ["/testing.rs", "core/replica/src/protocol/v2/adapter.rs"];
     let mut sources = product_code("");
-    sources.retain(|source| {
-        source.path.contains("/src/") && !exempt.iter().any(|part| source.path.contains(part))
-    });
+    sources.retain(|source| source.path.contains("/src/") && !source.path.contains("/testing.rs"));
     assert_eq!(cyclic(&folder_edges(&sources)), [""; 0]);
 }
 

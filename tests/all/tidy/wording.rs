@@ -2,9 +2,9 @@
 
 use super::{Source, code, hold, without_tests};
 
-/// The adapter for released peers, and the files whose texts are not apex's messages.
+/// The one module that may, and the files whose texts are not apex's messages.
 const EXEMPT: [&str; 8] = [
-    "core/replica/src/protocol/v2/wording",
+    "core/replica/src/protocol/wording",
     // The reason of a stored version, which is a keyword.
     "core/commands/src/exec/walk.rs",
     // The TLS library.
