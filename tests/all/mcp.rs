@@ -2,11 +2,12 @@
 
 use std::fs;
 use std::io::{BufRead as _, BufReader};
-use std::os::unix::fs::symlink;
+use std::os::unix::fs::{PermissionsExt as _, symlink};
 use std::process::Stdio;
 
 use apex_tests::harness::agent::Agent;
 use apex_tests::harness::home::{program, text, toolchains};
+use apex_tests::harness::ordinary::is_ordinary;
 use apex_tests::harness::{Home, Peer};
 use serde_json::{Value, json};
 
@@ -44,6 +45,34 @@ fn the_official_client_edits_while_the_user_types() {
             is_applied || number % 2 == 1,
             "edit {number} is away from the cursor"
         );
+    }
+}
+
+#[test]
+fn a_list_says_that_a_directory_could_not_be_read() {
+    if !is_ordinary("mcp::a_list_says_that_a_directory_could_not_be_read") {
+        return;
+    }
+    let home = Home::new();
+    home.file("a", b"needle");
+    let closed = home.files().join("closed");
+    fs::create_dir(&closed).unwrap();
+    let mut agent = Agent::start(&mut home.command(&["mcp"]));
+
+    for (mode, is_incomplete) in [(0o000, true), (0o700, false)] {
+        fs::set_permissions(&closed, fs::Permissions::from_mode(mode)).unwrap();
+        let found = agent.call("search", &json!({ "pattern": "needle" }));
+        let listed = agent.call("list_files", &json!({ "recursive": true }));
+
+        assert_eq!(found["matches"][0]["path"], "a");
+        assert_eq!(listed["paths"], json!(["a"]));
+        for result in [found, listed] {
+            assert_eq!(
+                result.get("incomplete").is_some(),
+                is_incomplete,
+                "{result}"
+            );
+        }
     }
 }
 

@@ -58,10 +58,10 @@ answer_types! {
     root: Root -> String;
     buffers: Buffers -> Vec<File>;
     file: File(path: String) -> File;
-    search: Search(search: Search) -> Vec<Match>;
+    search: Search(search: Search) -> Findings<Match>;
     compare: Compare(path: String) -> BTreeMap<BufferId, OnDisk>;
     reload: Reload(buffer: BufferId) -> ();
-    list: List { path: String, is_recursive: bool, limit: usize } -> Vec<String>;
+    list: List { path: String, is_recursive: bool, limit: usize } -> Findings<String>;
     create_directory: CreateDirectory(path: String) -> String;
     unload: Unload(buffer: BufferId) -> ();
     recreate: Recreate(buffer: BufferId, version: Version) -> ();
@@ -69,6 +69,8 @@ answer_types! {
 
 /// The default encoding.
 impl Payload for File {}
+impl Payload for Findings<Match> {}
+impl Payload for Findings<String> {}
 
 /// How a file differs from what its buffer last loaded or saved.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -114,6 +116,14 @@ pub struct Search {
     pub path: String,
     /// The most matches to return.
     pub limit: usize,
+}
+
+/// The result of looking through a directory.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Findings<T> {
+    pub items: Vec<T>,
+    /// Whether everything could be read. What could not is not named, because it may be private.
+    pub is_complete: bool,
 }
 
 /// A matching line.

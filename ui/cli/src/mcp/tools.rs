@@ -48,10 +48,19 @@ pub(super) async fn run(session: &mut Session, call: Call) -> Result {
 async fn list_files(session: &mut Session, call: ListFiles) -> Result {
     let limit = page::result_count(call.limit);
     let request = AgentRequest::list(call.path, call.recursive, limit + 1);
-    let mut paths = session.ask(request).await?;
-    let is_truncated = paths.len() > limit;
-    paths.truncate(limit);
-    Ok(json!({ "paths": paths, "truncated": is_truncated }))
+    Ok(findings("paths", session.ask(request).await?, limit))
+}
+
+/// Returns the result of a call that has asked for one item more than `limit`.
+fn findings(key: &str, mut found: agent::Findings<impl serde::Serialize>, limit: usize) -> Value {
+    let is_truncated = found.items.len() > limit;
+    found.items.truncate(limit);
+
+    let mut result = json!({ key: found.items, "truncated": is_truncated });
+    if !found.is_complete {
+        result["incomplete"] = "some files or directories could not be read".into();
+    }
+    result
 }
 
 async fn create_directory(session: &mut Session, call: CreateDirectory) -> Result {
@@ -167,10 +176,11 @@ async fn search(session: &mut Session, call: Search) -> Result {
         path: call.path.clone(),
         limit: limit + 1,
     };
-    let mut matches = session.ask(AgentRequest::search(search)).await?;
-    let is_truncated = matches.len() > limit;
-    matches.truncate(limit);
-    let mut result = json!({ "matches": matches, "truncated": is_truncated });
+    let mut result = findings(
+        "matches",
+        session.ask(AgentRequest::search(search)).await?,
+        limit,
+    );
     let differences = disk::compare(session, &call.path).await?;
     disk::warn_about_all(session, &mut result, differences).await?;
     Ok(result)

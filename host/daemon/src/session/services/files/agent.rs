@@ -14,7 +14,7 @@ use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::BufferKind;
 use apex_replica::model::state::State;
 use apex_replica::protocol::agent::{
-    self, AgentRequest, Content, File, Match, OnDisk, Root, TypedAgentRequest,
+    self, AgentRequest, Content, File, Findings, Match, OnDisk, Root, TypedAgentRequest,
 };
 use apex_replica::protocol::{Answer, ErrorCode, ErrorMessage};
 use apex_replica::sort::Sort;
@@ -223,7 +223,7 @@ impl Scope<'_> {
         Ok(self.buffers_under(&within).filter_map(compare).collect())
     }
 
-    fn list(&self, name: &str, is_recursive: bool, limit: usize) -> Result<Vec<String>> {
+    fn list(&self, name: &str, is_recursive: bool, limit: usize) -> Result<Findings<String>> {
         let within = self.check(name)?;
         let is_listed = |path: &Path| is_recursive || path.parent() == Some(&within);
         let is_modified = |id| self.state.buffer(id).is_some_and(Buffer::is_modified);
@@ -232,20 +232,20 @@ impl Scope<'_> {
         });
         let mut paths: BTreeSet<_> = unsaved.map(|(path, _)| path.clone()).collect();
         let is_accessible = |path: &PathBuf| self.check(&name_of(path)).is_ok();
+        let mut is_complete = true;
         if within.is_dir() {
-            paths.extend(entries(&within, name, is_recursive)?);
+            let on_disk = entries(&within, name, is_recursive)?;
+            is_complete = on_disk.is_complete;
+            paths.extend(on_disk.items);
         } else if !paths.iter().any(is_accessible) {
             return Err(invalid(&format!(
                 "{name} is not a directory; give one from the project root, or none for the root"
             )));
         }
         let shown = |path: PathBuf| self.relative(&path) + if path.is_dir() { "/" } else { "" };
-        Ok(paths
-            .into_iter()
-            .filter(is_accessible)
-            .take(limit)
-            .map(shown)
-            .collect())
+        let listed = paths.into_iter().filter(is_accessible).take(limit);
+        let items = listed.map(shown).collect();
+        Ok(Findings { items, is_complete })
     }
 
     fn create_directory(&self, name: &str, umasks: &Umasks) -> Result<String> {
@@ -264,7 +264,7 @@ impl Scope<'_> {
         Ok(self.relative(&path))
     }
 
-    fn search(&self, search: agent::Search) -> Result<Vec<Match>> {
+    fn search(&self, search: agent::Search) -> Result<Findings<Match>> {
         let within = self.check(&search.path)?;
         let is_unsaved = || self.buffers_under(&within).any(|(_, it)| it.is_modified());
         if !within.exists() && !is_unsaved() {
@@ -308,7 +308,10 @@ impl Scope<'_> {
         }
         found.order();
         found.truncate(search.limit);
-        Ok(found)
+        Ok(Findings {
+            items: found,
+            is_complete: summary.problem.is_none(),
+        })
     }
 }
 
@@ -331,21 +334,29 @@ impl Loaded {
     }
 }
 
-fn entries(directory: &Path, name: &str, is_recursive: bool) -> Result<Vec<PathBuf>> {
+fn entries(directory: &Path, name: &str, is_recursive: bool) -> Result<Findings<PathBuf>> {
     if !is_recursive {
         let entries = fs::read_dir(directory);
         let entries =
             entries.map_err(|error| unreadable(&format!("cannot list {name}: {error}")))?;
-        return Ok(entries.flatten().map(|entry| entry.path()).collect());
+        let items = entries.flatten().map(|entry| entry.path()).collect();
+        return Ok(Findings {
+            items,
+            is_complete: true,
+        });
     }
     let (found, cancel) = (Mutex::new(Vec::new()), AtomicBool::new(false));
     let keep = |names: Vec<String>| {
         lock(&found).extend(names.iter().map(|name| directory.join(path_of(name))));
     };
-    if project::walk::list(directory, LISTED_COUNT_MAX, &cancel, &keep).is_truncated {
+    let summary = project::walk::list(directory, LISTED_COUNT_MAX, &cancel, &keep);
+    if summary.is_truncated {
         return Err(invalid(&"there are too many files; give a `path`"));
     }
-    Ok(std::mem::take(&mut *lock(&found)))
+    Ok(Findings {
+        items: std::mem::take(&mut *lock(&found)),
+        is_complete: summary.problem.is_none(),
+    })
 }
 
 fn unreadable(why: &impl std::fmt::Display) -> ErrorMessage {
