@@ -9,7 +9,7 @@ use std::sync::atomic::AtomicBool;
 use std::sync::mpsc;
 
 use apex_commands::exec::path::join;
-use apex_replica::protocol::shell::{Convention, Mention, Origin, Reach};
+use apex_replica::protocol::shell::{Convention, Mention, Origin, Project, Reach};
 use apex_replica::sort::Sort;
 
 use crate::project::{self, walk};
@@ -21,17 +21,16 @@ const ENTRY_COUNT_MAX: usize = 200_000;
 /// The most files that are returned for an ambiguous name.
 const MATCH_COUNT_MAX: usize = 256;
 
-/// Returns a directory's project root, the same with its links resolved, and the label of that
-/// project's session. Blocks.
-pub(crate) fn project(directory: &str) -> Vec<String> {
+/// Returns a directory's project. Blocks.
+pub(crate) fn project(directory: &str) -> Project {
     let root = root(&path_of(directory));
     let real = project::resolve(&root);
     let as_directory = |path: &Path| join(&name_of(path), "");
-    vec![
-        as_directory(&root),
-        as_directory(&real),
-        session_name(&real),
-    ]
+    Project {
+        root: as_directory(&root),
+        real_root: as_directory(&real),
+        session: session_name(&real),
+    }
 }
 
 /// Returns the project root of a path, spelled with the same symbolic links if possible.

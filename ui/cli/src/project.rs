@@ -3,7 +3,6 @@
 use apex_client::link::LinkError;
 use apex_config::settings;
 use apex_replica::protocol::request::DaemonRequest;
-use apex_replica::protocol::typed::Lines;
 
 use crate::ask::{Asker, Context, Missing};
 use crate::error::CliError;
@@ -26,10 +25,9 @@ pub(super) async fn select(
         Err(CliError::Link(LinkError::NoDaemon { .. })) => return Ok(()),
         connected => connected?,
     };
-    let what = "the project lookup";
     let request = DaemonRequest::find_project(path);
-    let Lines(mut lines) = asker.ask_typed(what, request).await?;
-    context.session = lines.pop().ok_or(CliError::Unexpected(what))?;
+    let project = asker.ask_typed("the project lookup", request).await?;
+    context.session = project.session;
     context.first.replace(Some(asker));
     Ok(())
 }

@@ -22,7 +22,7 @@ use super::exec::{Packet, Report, Submission};
 use super::feed::FeedRequest;
 use super::history::HistoryRequest;
 use super::presence::PresenceRequest;
-use super::shell::{Login, Mention, Origin};
+use super::shell::{Login, Mention, Origin, Project};
 use super::timeline::TimelineRequest;
 use super::typed::{
     Confirmed, Lines, Nested, NoReply, Opened, Payload, Piece, Started, Streamed, Typed,
@@ -159,7 +159,7 @@ pub enum DaemonRequest {
     ExistingFiles(Vec<String>),
     /// Replies with the canonical form of each absolute path.
     ResolvePaths(Vec<String>),
-    /// Replies with a directory's project root, then the label of that project's session.
+    /// Finds the project that a directory is in.
     FindProject(String),
     /// Creates the settings file unless it exists, and replies with a line that is its path.
     SettingsFile,
@@ -198,7 +198,7 @@ answer_types! {
         -> Lines;
     existing_files: ExistingFiles(paths: Vec<String>) -> Lines;
     resolve_paths: ResolvePaths(names: Vec<String>) -> Lines;
-    find_project: FindProject(directory: String) -> Lines;
+    find_project: FindProject(directory: String) -> Project;
     settings_file: SettingsFile -> Lines;
     require_trust: RequireTrust(directory: String) -> Confirmed;
     catalogue: Catalogue(request: CatalogueRequest) -> Nested;
@@ -208,6 +208,7 @@ answer_types! {
 
 impl Payload for DaemonStatus {}
 impl Payload for Figures {}
+impl Payload for Project {}
 
 impl DaemonRequest {
     /// Returns the request that decides about a project's code, or with a tool about its files.

@@ -12,6 +12,17 @@ pub const BUILD_WINDOW: &str = "+Build";
 /// Among the variables of a command, this one has the user's `$SHELL` run it.
 pub const USER_SHELL: &str = "APEX_USER_SHELL";
 
+/// The project that a directory is in.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Project {
+    /// Its directory, spelled with the same symbolic links if possible.
+    pub root: String,
+    /// The same with its links resolved.
+    pub real_root: String,
+    /// The label that its own session has.
+    pub session: String,
+}
+
 /// The environment of a client process on the daemon's machine.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Login {

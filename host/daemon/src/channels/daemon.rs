@@ -103,8 +103,8 @@ impl DaemonHandle {
                 lines(TypedDaemonRequest::resolve_paths(), resolve).await
             }
             DaemonRequest::FindProject(directory) => {
-                let find = move || Ok(locate::project(&directory));
-                lines(TypedDaemonRequest::find_project(), find).await
+                let codec = TypedDaemonRequest::find_project();
+                blocking(move || codec.encode(&locate::project(&directory))).await
             }
             DaemonRequest::ListTrust => {
                 lines(TypedDaemonRequest::list_trust(), move || Ok(trust?.list()?)).await

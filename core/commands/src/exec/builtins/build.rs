@@ -5,10 +5,10 @@ use alloc::vec::Vec;
 use apex_replica::ids::BufferId;
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::records::OPENED_PATH;
+use apex_replica::protocol::Run;
 use apex_replica::protocol::request::{DaemonRequest, ProcessRequest, Request};
 use apex_replica::protocol::shell::BUILD_WINDOW;
-use apex_replica::protocol::typed::{Lines, Typed};
-use apex_replica::protocol::{Run, payload};
+use apex_replica::protocol::typed::Typed;
 use apex_replica::replica::node::Node;
 
 use super::{files, shell};
@@ -29,12 +29,11 @@ pub(crate) fn build(cx: &mut Context<'_>, call: &Call) -> Result {
     let mut run = shell::describe(cx, &call.argument, variables.unwrap_or_default());
     let Typed { request, codec } = DaemonRequest::find_project(run.directory.clone());
     cx.ask(Purpose::Query, request, move |cx, reply| {
-        let Lines(lines) = codec.decode(&reply.answer?)?;
-        let [root, real_root, _session] = lines.try_into().map_err(|_| payload::unexpected())?;
-        run.directory = root;
+        let project = codec.decode(&reply.answer?)?;
+        run.directory = project.root;
 
         cx.after_saves(move |cx| {
-            let modified = modified_files(cx.env.node(), &run.directory, &real_root);
+            let modified = modified_files(cx.env.node(), &run.directory, &project.real_root);
             files::save_buffers(cx, modified, |cx| start(cx, run))
         })
     })

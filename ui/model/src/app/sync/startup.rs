@@ -10,7 +10,7 @@ use apex_replica::model::entry::{AttachmentKind, BufferKind};
 use apex_replica::protocol::Answer;
 use apex_replica::protocol::comparison::command_for;
 use apex_replica::protocol::request::{DaemonRequest, FileRequest};
-use apex_replica::protocol::typed::Lines;
+use apex_replica::protocol::shell::Project;
 use apex_replica::replica::node::{Node, NodeError};
 use apex_replica::replica::private::is_private_name;
 use apex_replica::replica::windows::{self, Placement};
@@ -39,7 +39,7 @@ pub(crate) struct Startup {
     /// The working directory, until it is recorded in the session.
     directory: Option<String>,
     /// The request for the working directory's project, and that directory.
-    project: Option<(Asked<Lines>, String)>,
+    project: Option<(Asked<Project>, String)>,
     home: Option<Home>,
     /// The session's only window, if it is a listing that the first file replaces.
     unwanted: Option<WindowId>,
@@ -364,14 +364,13 @@ impl Part for Startup {
         // The answer is void if the user has switched projects meanwhile.
         if let Some((asked, directory)) = self.project.take_if(|(asked, _)| asked.id == request)
             && let Ok(answer) = answer
-            && let Ok(Lines(lines)) = asked.codec.decode(answer)
-            && let Some(root) = lines.first()
+            && let Ok(project) = asked.codec.decode(answer)
             && ws
                 .home
                 .as_ref()
                 .is_none_or(|it| it.directory == home::as_directory(&directory))
         {
-            self.enter(ws, &directory, root);
+            self.enter(ws, &directory, &project.root);
         }
         match (self.home.take_if(|home| home.request == request), answer) {
             (Some(home), Ok(Answer::Opened { buffer, .. })) => {

@@ -1,5 +1,8 @@
 //! Several projects in one session.
 
+use apex_replica::protocol::request::TypedDaemonRequest;
+use apex_replica::protocol::shell::Project;
+
 use super::panes::{project, screen, visible};
 use super::*;
 use crate::input::key::Sequence;
@@ -13,7 +16,11 @@ impl World {
         let asked =
             requests.find(|it| matches!(it.1, Request::Daemon(DaemonRequest::FindProject(_))));
         let request = asked.unwrap().0;
-        let answer = Ok(Answer::Lines(vec![root.into()]));
+        let answer = TypedDaemonRequest::find_project().encode(&Project {
+            root: root.into(),
+            real_root: root.into(),
+            session: String::new(),
+        });
         self.send(
             self.uis[ui].connection,
             ServerMessage::Reply { request, answer },
