@@ -335,7 +335,10 @@ mod tests {
         let kept = servers::text(file.values.iter().map(|(key, it)| (&**key, &**it)));
         assert_eq!(kept.parse::<toml::Table>(), text.parse());
         for (file, cause) in [
-            (SettingsFile::parse_for_project(text, false), "run Trust"),
+            (
+                SettingsFile::parse_for_project(text, false),
+                "choose `Trust`",
+            ),
             (SettingsFile::parse(text), "use tools/lsp.toml"),
             (
                 SettingsFile::parse_for_project("server.a = 1", true),

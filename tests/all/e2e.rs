@@ -33,7 +33,6 @@ mod settings;
 mod sharing;
 mod shell;
 mod ssh;
-mod streams;
 mod takeover;
 mod term_cli;
 mod term_input;

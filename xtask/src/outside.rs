@@ -147,6 +147,7 @@ pub(crate) const NEEDS: &[Need] = &[
             "tools::rehearsal::a_replay_shows_",
             "tools::scripted::an_interrupted_",
             "tools::scripted::scripts_drive_",
+            "tools::secrets::no_feature_leaves_",
             "tools::templates::",
             "tools::todo::",
             "tools::words::",

@@ -32,6 +32,8 @@ pub mod panes;
 
 pub mod records;
 
+pub mod dock_order;
+
 pub mod proposal;
 
 pub mod registry;

@@ -29,18 +29,23 @@ pub mod versions;
 pub mod wire;
 pub mod wording;
 
+mod answer;
+mod argument;
 mod figures;
 mod message;
 #[cfg(test)]
 pub(crate) mod schema;
 
+pub use self::answer::{
+    Answer, BufferInfo, Entries, ErrorCode, ErrorMessage, Hashes, SessionInfo, SessionSummary,
+    ShardHash,
+};
+pub use self::argument::{Pipe, PipeInput, PipeOutput, Run, SessionName, ToolOrder};
 pub use self::figures::{
     AttachmentFigures, DaemonStatus, Figures, Latencies, QueueFigures, RunState, SessionFigures,
     ToolInfo, ToolLoad,
 };
 pub use self::message::{
-    AckMark, Answer, Asking, BufferInfo, ClientMessage, Entries, ErrorCode, ErrorMessage,
-    HEARTBEAT, Hashes, Hello, NO_REPLY, Pipe, PipeInput, PipeOutput, Resume, Resumed, Run,
-    ServerMessage, SessionInfo, SessionName, SessionSummary, ShardHash, Standing, Takeover,
-    ToolOrder, Welcome,
+    AckMark, Asking, ClientMessage, HEARTBEAT, Hello, NO_REPLY, Resume, Resumed, ServerMessage,
+    Standing, Takeover, Welcome,
 };

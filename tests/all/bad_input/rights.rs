@@ -120,7 +120,7 @@ fn a_file_that_cannot_be_read_to_its_end_is_never_overwritten_with_a_part_of_it(
     for words in [
         "only part of it was loaded",
         "was not written",
-        "Get reloads it",
+        "`Get` reads the rest",
     ] {
         assert!(ended.stderr.contains(words), "{}", ended.stderr);
     }

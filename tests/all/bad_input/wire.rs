@@ -52,7 +52,7 @@ fn bytes_that_are_no_protocol_end_their_own_connection_with_a_typed_error() {
             "not using the apex protocol",
         ),
         (b"hello\n".to_vec(), "not using the apex protocol"),
-        (other_version.encode(), "protocol 7 to 9"),
+        (other_version.encode(), "protocol 9,"),
         (other_apply.encode(), "apply 99"),
         (
             greeted(&[&too_long[..], &[1, 0x80]].concat()),

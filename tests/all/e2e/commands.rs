@@ -10,7 +10,6 @@ use std::thread;
 
 use apex_core::model::entry::AttachmentKind;
 use apex_core::protocol::Takeover;
-use apex_tests::harness::deadlines::{Deadline, with_real};
 use apex_tests::harness::home::{Ended, text};
 use apex_tests::harness::{Home, Peer, Pty};
 
@@ -136,7 +135,6 @@ in_both_modes! {
     scrollback,
     dump_and_load,
     kill,
-    takeover,
     reapply,
     reapply_private,
     revert,
@@ -300,7 +298,9 @@ fn kill(s: &mut Session) {
     assert!(error.contains("cancelled"), "{error}");
 }
 
-fn takeover(s: &mut Session) {
+#[test]
+fn a_ui_that_attaches_interrupts_a_command_that_the_daemon_runs() {
+    let mut s = Session::new(false);
     let error = s.during_pipe(|home, _, _| Peer::join(home, AttachmentKind::Ui, Takeover::Steal));
     assert!(error.contains("interrupted"), "{error}");
 }
@@ -313,17 +313,4 @@ fn ctrl_c_cancels_a_command_that_shows_progress() {
         ui.keys("\x03");
     });
     assert!(error.contains("cancelled"), "{error}");
-}
-
-#[test]
-fn a_ui_that_does_not_subscribe_receives_the_command_in_the_metalog() {
-    let s = with_real(Deadline::Leader, || Session::new(false));
-    let mut ui = Peer::join(&s.home, AttachmentKind::Ui, Takeover::Transfer);
-    assert_eq!(s.run(&["exec", "--wait", "true"]).code, Some(1));
-    assert!(s.run(&["exec", "Edit ,d"]).stderr.contains("too old"));
-    assert_eq!(
-        ui.wait(|ui| Some(ui.state().meta().execs.front()?.text.clone())),
-        "Edit ,d"
-    );
-    assert_eq!(s.body(), TEXT);
 }

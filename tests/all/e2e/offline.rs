@@ -287,7 +287,7 @@ fn what_another_screen_typed_and_the_daemon_has_lost_is_kept_by_the_one_that_sho
     let (kept, aside) = (home.path().join("state"), home.path().join("aside"));
     let copied = home.program(Path::new("cp"), &[Path::new("-a"), &kept, &aside]);
     assert!({ copied }.status().unwrap().success());
-    let mut other = Peer::join(&home, AttachmentKind::Ui, Takeover::Transfer);
+    let mut other = Peer::join(&home, AttachmentKind::Ui, Takeover::Steal);
     let (_, view) = open(&mut other, text(&path));
     let node = other.client().node_mut().unwrap();
     let group = node.new_group();

@@ -247,19 +247,19 @@ fn what_a_terminal_showed_comes_back_with_the_next_daemon() {
 }
 
 #[test]
-fn who_does_not_lead_does_not_type() {
+fn a_watcher_does_not_type() {
     let home = Home::new();
     let _daemon = home.daemon();
-    let (mut first, term) = program(&home, "read x; echo got $x");
-    let mut second = Peer::join(&home, AttachmentKind::Ui, Takeover::Steal);
-    wait_term(&mut second, term, Term::is_running);
+    let (mut ui, term) = program(&home, "read x; echo got $x");
+    let mut watcher = Peer::join(&home, AttachmentKind::Ui, Takeover::Watch);
+    wait_term(&mut watcher, term, Term::is_running);
     let type_in =
         |bytes: &[u8]| ClientMessage::tell(TerminalRequest::Type(term, bytes.to_vec().into()));
-    first.raw().say(&type_in(b"wrong\r"));
-    let error = first.wait(|peer| peer.errors.last().cloned());
+    watcher.raw().say(&type_in(b"wrong\r"));
+    let error = watcher.wait(|peer| peer.errors.last().cloned());
     assert!(error.message.contains("take over"), "{error}");
-    second.raw().say(&type_in(b"right\r"));
-    wait_term(&mut second, term, |term| shows(term, "got right"));
+    ui.raw().say(&type_in(b"right\r"));
+    wait_term(&mut ui, term, |term| shows(term, "got right"));
 }
 
 #[test]

@@ -64,7 +64,7 @@ impl Installation {
         let mut peer = Peer::follow(&self.home);
         peer.wait_buffer(path, |it| it.text().len() >= expected.len() as u64);
         assert_eq!(peer.buffer(path).unwrap().1.text().to_string(), expected);
-        assert!(!self.home.ok(&["window", "list"]).contains("+Recovered"));
+        assert!(!self.home.ok(&["window", "ls"]).contains("+Recovered"));
     }
 }
 
@@ -106,9 +106,10 @@ fn a_ui_restarts_in_the_new_release_without_losing_a_key() {
 fn keys_for_a_terminal_arrive_once_across_the_restart() {
     let user = Installation::new();
     let script = "echo ready; while read -r line; do echo \"got [$line]\"; done";
-    let terminal = Terminal::new(&user.home, script);
     let mut pty = user.screen(&[]);
-    pty.wait_for("ready");
+    pty.wait_for_window();
+    let terminal = Terminal::new(&user.home, script);
+    pty.point_at("ready");
     // These keys arrive, but the UI cannot know it.
     user.proxy.hold(Way::Down);
     pty.keys("AA");

@@ -7,6 +7,7 @@ use std::path::Path;
 use apex_core::ids::{SERVER, Shard};
 use apex_core::model::entry::AttachmentKind;
 use apex_core::protocol::Takeover;
+use apex_core::replica::client::Client;
 use portable_pty::CommandBuilder;
 use rustix::process::Signal;
 
@@ -176,7 +177,8 @@ pub fn takeover(leader: Leader) -> Result<f64, BenchError> {
         Leader::Stopped => terminal.signal(Signal::STOP)?,
     }
     let ((), took) = timed(|| {
-        let mut ui = Peer::join(&home, AttachmentKind::Ui, Takeover::Transfer);
+        let mut ui = Peer::join(&home, AttachmentKind::Ui, Takeover::Watch);
+        ui.raw().say(&Client::take_over(false));
         ui.wait(|ui| (ui.leader(shard) == Some(ui.attachment())).then_some(()));
     });
     Ok(took / 1e6)

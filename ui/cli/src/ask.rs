@@ -24,10 +24,10 @@ use apex_replica::protocol::{
 use apex_replica::timeouts::Deadline;
 use tokio::time::timeout;
 
-use crate::daemon;
 use crate::error::CliError;
 use crate::output::Output;
 use crate::place::Place;
+use crate::upgrade;
 
 /// How long the daemon may take to answer, in seconds.
 pub(crate) const ANSWER_SECONDS: u64 = 10;
@@ -156,7 +156,7 @@ impl Asker {
             (Err(error), Route::Socket(directory, _))
                 if error.is_daemon_older() && missing != Missing::Untouched =>
             {
-                Box::pin(daemon::replace_older(directory)).await?;
+                Box::pin(upgrade::replace_older(directory)).await?;
                 connect().await?
             }
             (link, _) => link?,

@@ -1,17 +1,14 @@
 //! `apex daemon`: starting, ending and looking at the daemon by hand.
 
-mod incumbent;
 mod private;
 mod terminals;
-mod upgrade;
 
-pub(super) use self::incumbent::{Incumbent, Terminals};
-pub(super) use self::terminals::{start_for_terminals, terminal_count};
-pub(super) use self::upgrade::replace_older;
+pub(super) use self::terminals::start_for_terminals;
 use crate::ask::{Asker, Context, Missing};
 use crate::error::CliError;
+use crate::incumbent::{Incumbent, Terminals};
 use crate::output::Output;
-use crate::{discovery, status, web};
+use crate::{discovery, gateways, status};
 use apex_client::link::LinkError;
 use apex_client::link::start::Launch;
 use apex_replica::protocol::DaemonStatus;
@@ -66,7 +63,7 @@ pub(super) async fn run(
                 }
             }
             let mut asker = Asker::connect(context, Missing::Start).await?;
-            web::renew_gateways(None).await;
+            gateways::renew(None).await;
             let DaemonStatus {
                 process, socket, ..
             } = asker.status().await?;

@@ -32,6 +32,12 @@ pub mod output;
 
 pub mod place;
 
+mod incumbent;
+
+mod gateways;
+
+mod upgrade;
+
 pub mod ask;
 
 pub mod join;

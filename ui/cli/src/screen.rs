@@ -2,6 +2,8 @@
 
 mod handover;
 
+use apex_config::settings::KEYMAPS;
+use std::ffi::OsString;
 use std::io::{self, IsTerminal};
 use std::path::Path;
 
@@ -12,7 +14,7 @@ use apex_client::keep::spool_dir;
 use apex_client::link::LinkError;
 use apex_client::link::connection::Connection;
 use apex_client::link::route::Route;
-use apex_client::path::name_of;
+use apex_client::path::{name_of, path_of};
 use apex_client::tui::{self, UiError};
 use apex_replica::ids::SessionId;
 use apex_replica::model::entry::AttachmentKind;
@@ -80,6 +82,32 @@ impl Request {
             vim_keys: None,
             handover: None,
         }
+    }
+
+    /// Returns the command line that continues this UI in the same session and role.
+    fn restart_arguments(&self, context: &Context) -> Vec<OsString> {
+        let mut options = vec![format!("--session={}", context.session)];
+        if let Route::Ssh(remote) = &context.route {
+            options.push(format!("--ssh={}", remote.destination()));
+        }
+        options.extend(self.name.iter().map(|name| format!("--name={name}")));
+        let keymap = self.vim_keys.map(|is_vim| KEYMAPS[usize::from(is_vim)]);
+        options.extend(keymap.map(|keymap| format!("--keys={keymap}")));
+
+        let waits = self.options.waits;
+        let flags = [
+            ("--read-only", self.is_read_only),
+            ("--watch", self.takeover == Takeover::Watch),
+            ("--wait", waits),
+            ("--private", waits && self.options.is_private),
+        ];
+        let flags = flags.into_iter().filter(|(_, is_set)| *is_set);
+        options.extend(flags.map(|(flag, _)| flag.into()));
+
+        // Only a UI that waits for its files has to know them. They are open already.
+        let files = self.places.iter().filter(|_| waits);
+        let files = files.map(|place| path_of(&place.path).into());
+        options.into_iter().map(Into::into).chain(files).collect()
     }
 
     /// A viewer has nothing to see in a daemon that it starts.
@@ -151,7 +179,7 @@ async fn attach(
     request: Request,
     output: &mut Output,
 ) -> Result<Option<String>, CliError> {
-    let original = request.clone();
+    let restart_arguments = request.restart_arguments(context);
     let (takeover, options, missing) = (request.takeover, request.options, request.missing());
     let to_file = |Place { path, address }| FileArgument { path, address };
     let files = request.places.into_iter().map(to_file).collect();
@@ -234,7 +262,7 @@ async fn attach(
     }
     let (farewell, sequel) = tui::run(start).await.map_err(CliError::Screen)?;
     let next = match sequel {
-        Some(Sequel::Restart(keys)) => return Err(handover::restart(context, &original, keys)),
+        Some(Sequel::Restart(keys)) => return Err(handover::restart(&restart_arguments, keys)),
         Some(Sequel::Session(label)) => Some(label),
         None => None,
     };

@@ -1,10 +1,10 @@
 //! `apex web`: starts and controls the gateways that serve sessions to browsers.
 
-mod control;
 mod describe;
 mod recording;
 mod renew;
 mod start;
+mod target;
 mod transfer;
 mod upload;
 
@@ -16,9 +16,9 @@ use apex_client::path::name_of;
 use apex_gateway_control::{Answer, Directory, Request};
 use apex_replica::protocol::{ErrorCode, ErrorMessage};
 
-pub(super) use self::renew::renew_gateways;
 use crate::ask::Context;
 use crate::error::CliError;
+use crate::gateways;
 use crate::output::Output;
 
 pub(super) const NAME: &str = "web";
@@ -96,9 +96,9 @@ pub(super) async fn run(
 ) -> Result<(), CliError> {
     let select = |all: bool| {
         if all {
-            control::directories()
+            gateways::directories()
         } else {
-            Ok(vec![control::directory(context)?])
+            Ok(vec![target::directory(context)?])
         }
     };
     match arguments.action {
@@ -128,8 +128,8 @@ fn preferences(output: &mut Output) -> Result<(), CliError> {
 
 async fn status(context: &Context, json: bool, output: &mut Output) -> Result<(), CliError> {
     let mut gateways = Vec::new();
-    for directory in control::directories()? {
-        gateways.extend(control::status(&directory).await?);
+    for directory in gateways::directories()? {
+        gateways.extend(gateways::status(&directory).await?);
     }
     if json {
         return output.json(&gateways);
@@ -150,8 +150,8 @@ async fn stop(
 ) -> Result<(), CliError> {
     let mut stopped = Vec::new();
     for directory in directories {
-        if let Some(status) = control::status(directory).await? {
-            control::ask(directory, &Request::Stop).await?;
+        if let Some(status) = gateways::status(directory).await? {
+            gateways::ask(directory, &Request::Stop).await?;
             stopped.push(status.target);
         }
         if let Some(port) = directory.previous_port().filter(|_| releases) {
@@ -176,9 +176,9 @@ async fn revoke(
 ) -> Result<(), CliError> {
     let (mut revoked, mut has_removed_file) = (Vec::new(), false);
     for directory in directories {
-        match control::ask(directory, &Request::Revoke(id.clone())).await? {
+        match gateways::ask(directory, &Request::Revoke(id.clone())).await? {
             Some(Answer::Revoked(ids)) => revoked.extend(ids),
-            Some(_) => return Err(control::unexpected()),
+            Some(_) => return Err(gateways::unexpected()),
             None if id.is_none() => has_removed_file |= remove_logins(directory)?,
             None => {}
         }

@@ -167,9 +167,9 @@ impl Driver {
         while !self.is_paused
             && let Some(message) = self.link.next_message()?
         {
-            let session_len = match (&message, Delivery::of(&message)) {
-                (ServerMessage::Welcome(welcome), _) => welcome.snapshot_len,
-                (_, Some(Delivery::Omitted(omitted))) => omitted.whole_len,
+            let session_len = match &message {
+                ServerMessage::Welcome(welcome) => welcome.snapshot_len,
+                ServerMessage::Delivery(Delivery::Omitted(omitted)) => omitted.whole_len,
                 _ => 0,
             };
             match message {

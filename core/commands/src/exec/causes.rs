@@ -83,8 +83,8 @@ impl Causes {
         now: Millis,
         message: &mut ServerMessage,
     ) {
-        if let Some(Attribution(cause, subject)) = Attribution::of(message) {
-            self.note(node, cause, subject);
+        if let ServerMessage::Attribution(Attribution(cause, subject)) = message {
+            self.note(node, *cause, subject.clone());
         } else if let ServerMessage::Propose(proposal) = message {
             self.admit(node, focus, now, proposal);
         } else if matches!(

@@ -1,6 +1,6 @@
 //! The actions that the engine asks its driver to take.
 
-use crate::exec::SudoSave;
+use super::save::SudoSave;
 use alloc::string::String;
 use alloc::vec::Vec;
 

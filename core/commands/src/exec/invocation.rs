@@ -1,6 +1,6 @@
 //! The requests that start a task.
 
-use crate::exec::SudoSave;
+use super::save::SudoSave;
 use alloc::string::String;
 use alloc::vec::Vec;
 

@@ -9,9 +9,6 @@
 
 use alloc::string::String;
 
-use serde::{Deserialize, Serialize};
-
-use crate::model::records::Codec as _;
 use crate::text::Text;
 
 /// The message for an attempt to change a panel.
@@ -101,39 +98,6 @@ pub struct Docking<'a> {
     pub current: Option<u64>,
     /// Whether the panel gets the keyboard.
     pub takes_focus: bool,
-}
-
-/// A [`Docking`] in a proposal.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct DockOrder {
-    name: String,
-    /// The value of the panel's record.
-    dock: String,
-    current: Option<u64>,
-    takes_focus: bool,
-}
-
-impl DockOrder {
-    /// Returns `None` if the record's value is invalid.
-    pub(crate) fn docking(&self) -> Option<Docking<'_>> {
-        Some(Docking {
-            name: &self.name,
-            dock: Dock::decode(&self.dock)?,
-            current: self.current,
-            takes_focus: self.takes_focus,
-        })
-    }
-}
-
-impl From<Docking<'_>> for DockOrder {
-    fn from(docking: Docking<'_>) -> Self {
-        Self {
-            name: docking.name.into(),
-            dock: Dock::encode(docking.dock),
-            current: docking.current,
-            takes_focus: docking.takes_focus,
-        }
-    }
 }
 
 impl<'a> Docking<'a> {

@@ -14,8 +14,9 @@ use crate::ids::{
     AttachmentId, BufferId, ColumnId, GroupId, ProposalId, TermId, Version, ViewId, WindowId,
 };
 use crate::model::comparison::{Comparing, Mode};
+use crate::model::dock_order::DockOrder;
 use crate::model::entry::{Annotation, Origin, Saved};
-use crate::model::panel::{DockOrder, Docking};
+use crate::model::panel::Docking;
 use crate::model::records::Setting;
 use crate::text::Span;
 use crate::text::edit::Splice;

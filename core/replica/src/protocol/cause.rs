@@ -4,14 +4,9 @@ use alloc::string::String;
 
 use serde::{Deserialize, Serialize};
 
-use super::payload;
 use crate::ids::{AttachmentId, NoticeId, RequestId};
 use crate::model::entry::Origin;
 use crate::model::proposal::Change;
-use crate::protocol::ServerMessage;
-
-/// The id of the replies that carry an [`Attribution`].
-const ATTRIBUTION: RequestId = RequestId::new(u64::MAX - 1);
 
 /// The identity of a command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -55,25 +50,6 @@ pub enum Subject {
 /// A message to a UI that precedes its subject.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Attribution(pub Cause, pub Subject);
-
-impl Attribution {
-    pub(crate) fn to_message(&self) -> ServerMessage {
-        ServerMessage::Reply {
-            request: ATTRIBUTION,
-            answer: payload::encode(self),
-        }
-    }
-
-    pub fn of(message: &ServerMessage) -> Option<Self> {
-        match message {
-            ServerMessage::Reply {
-                request: ATTRIBUTION,
-                answer: Ok(answer),
-            } => payload::decode(answer).ok(),
-            _ => None,
-        }
-    }
-}
 
 /// Returns whether a change may move the focus or the focused cursor.
 pub fn needs_right(change: &Change) -> bool {

@@ -5,6 +5,7 @@ use alloc::vec::Vec;
 
 use serde::{Deserialize, Serialize};
 
+use super::answer::{Answer, ErrorMessage};
 /// Both kinds of question have it.
 pub use super::overlay::ToolQuestion;
 use super::typed::{AnswerCodec, Payload};
@@ -12,7 +13,6 @@ use super::{call, overlay, payload};
 use crate::bytes::Bytes;
 use crate::ids::{AttachmentId, BufferId, ProposalId, RequestId, Version};
 use crate::model::decoration::{Layer, LayerId, Viewport};
-use crate::protocol::{Answer, ErrorMessage};
 
 /// A message to a UI, carried in a reply to [`super::Request::OpenChannel`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

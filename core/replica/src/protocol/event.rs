@@ -2,12 +2,11 @@
 
 use serde::{Deserialize, Serialize};
 
+use super::answer::{Answer, ErrorMessage};
 use super::channel::ToUi;
 use super::exec::{Packet, Report, Submission};
-use super::request::TypedCommandRequest;
 use super::terminal::Activity;
 use super::typed::{NoReply, Piece, Streamed, answer_types};
-use super::{Answer, ErrorMessage};
 use crate::bytes::Bytes;
 use crate::ids::{BufferId, TermId, Version, WindowId};
 use crate::model::registry::{Registry, RegistryEntry};
@@ -98,7 +97,7 @@ impl Event {
             }
             Self::CancelCommand(id) => TypedTopic::commands().encode(&Packet::Cancel(id)),
             Self::CommandFinished(report) => {
-                TypedCommandRequest::run().encode(&Packet::Finished(report))
+                TypedTopic::commands().encode(&Packet::Finished(report))
             }
             Self::SavePending(id, buffer, version) => {
                 TypedTopic::saves().encode(&(id, buffer, version))

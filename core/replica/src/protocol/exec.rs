@@ -3,9 +3,9 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::answer::{Answer, ErrorMessage};
 use super::typed::{AnswerCodec, Payload};
 use crate::ids::{ProcessId, WindowId};
-use crate::protocol::{Answer, ErrorMessage};
 use serde::{Deserialize, Serialize};
 
 /// How to run a script's text.

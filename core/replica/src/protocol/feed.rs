@@ -5,14 +5,9 @@ use alloc::vec::Vec;
 
 use serde::{Deserialize, Serialize};
 
-use super::payload;
 use crate::bytes::Bytes;
-use crate::ids::{BufferId, RequestId, Shard};
-use crate::protocol::ServerMessage;
+use crate::ids::{BufferId, Shard};
 use crate::stored::Mark;
-
-/// The id of the replies that carry a [`Delivery`].
-pub const DELIVERY: RequestId = RequestId::new(u64::MAX);
 
 /// A message from the UI. It has no reply.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -66,25 +61,4 @@ pub struct Omitted {
     pub unchanged: Vec<Shard>,
     /// The length of the snapshot if nothing were omitted.
     pub whole_len: u64,
-}
-
-impl Delivery {
-    pub(crate) fn to_message(&self) -> ServerMessage {
-        ServerMessage::Reply {
-            request: DELIVERY,
-            answer: payload::encode(self),
-        }
-    }
-
-    /// Returns the delivery that a message carries.
-    #[must_use]
-    pub fn of(message: &ServerMessage) -> Option<Self> {
-        match message {
-            ServerMessage::Reply {
-                request: DELIVERY,
-                answer: Ok(answer),
-            } => payload::decode(answer).ok(),
-            _ => None,
-        }
-    }
 }

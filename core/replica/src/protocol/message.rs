@@ -5,32 +5,24 @@ use alloc::vec::Vec;
 
 use serde::{Deserialize, Serialize};
 
+use super::answer::{Answer, ErrorMessage, ShardHash};
+use super::argument::SessionName;
+use super::cause::Attribution;
+use super::feed::Delivery;
 use super::request::Request;
 use crate::bytes::Bytes;
 use crate::ids::{
-    AttachmentId, BufferId, Incarnation, ProcessId, ProposalId, RequestId, Secret, Seq, SessionId,
-    Shard, TermId, Version,
+    AttachmentId, Incarnation, ProposalId, RequestId, Secret, Seq, SessionId, Shard, TermId,
 };
-use crate::model::entry::{AttachmentKind, ChainHash, MetaOp};
+use crate::model::entry::{AttachmentKind, MetaOp};
 use crate::model::proposal::{Outcome, Proposal};
-use crate::model::registry::{Registry, RegistryEntry};
 use crate::stored::Mark;
-use crate::text::Span;
 
 /// The id of a request that wants no reply.
 pub const NO_REPLY: RequestId = RequestId::new(0);
 /// The number in a ping that asks the daemon to repeat its answer while data arrives. Later pings
 /// may be stuck behind that data.
 pub const HEARTBEAT: u64 = u64::from_be_bytes(*b"apexbeat");
-
-/// Which session a connection means.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum SessionName {
-    /// By label.
-    Label(String),
-    /// By identity.
-    Id(SessionId),
-}
 
 /// How a new UI comes to lead.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -71,81 +63,6 @@ pub struct Hello {
     pub is_follower: bool,
     /// What it knows from before.
     pub resume: Option<Resume>,
-}
-
-/// What a user may order of tools.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum ToolOrder {
-    /// Grants what the manifest of a tool, by name, asks for, bound to its hash.
-    Grant(String),
-    /// Grants whatever component stands at a path, shown as such.
-    GrantDev(String),
-    /// Takes the grants of a tool back.
-    Revoke(String),
-    /// Starts a tool again, also one that gave up.
-    Reload(String),
-    /// Copies a component with its manifest, by its absolute path, to the user's tools.
-    Install(String),
-    /// Removes a tool that was installed, by its name.
-    Remove(String),
-    /// Lists what the manifest of a tool, by name, asks for, and why.
-    Wants(String),
-    /// Grants what a tool, by name, cannot work without; the rest stays asked.
-    GrantNeeded(String),
-    /// Denies a tool, by name, what it asks for and does not have.
-    Deny(String),
-    /// Lists what tools ask for, and what was said to it.
-    Grants,
-}
-
-/// A command to run outside the editor.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Run {
-    /// Its working directory.
-    pub directory: String,
-    /// The command line, for the shell.
-    pub command: String,
-    /// Its standard input.
-    pub input: String,
-    /// Further environment.
-    pub environment: Vec<(String, String)>,
-}
-
-/// A command to run for an edit, on a part of a text that the daemon holds.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Pipe {
-    /// Its working directory.
-    pub directory: String,
-    /// The command line, for the shell.
-    pub command: String,
-    /// Further environment.
-    pub environment: Vec<(String, String)>,
-    /// Its standard input; none is an empty one.
-    pub input: Option<PipeInput>,
-    /// Where what it prints goes. Its errors go to `DIR/+Errors`.
-    pub output: PipeOutput,
-}
-
-/// A part of a text, as the input of a command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct PipeInput {
-    /// Of which buffer.
-    pub buffer: BufferId,
-    /// The version that the positions are of. The daemon may have a newer one in which this part
-    /// is untouched; else it refuses with [`ErrorCode::Retry`].
-    pub version: Version,
-    /// Which part.
-    pub at: Span,
-}
-
-/// Where goes what a command prints.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum PipeOutput {
-    /// Back: [`Answer::Started`], [`Answer::Text`]s, [`Answer::Exited`]. A command that prints more
-    /// than [`crate::limits::YIELD_LEN_MAX`] is killed.
-    Answer,
-    /// To `DIR/+Errors`, between its errors; the answer is [`Answer::Started`].
-    Errors,
 }
 
 /// What a client says.
@@ -245,19 +162,6 @@ impl Asking for MetaOp {
     }
 }
 
-/// What one party computed of one shard.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ShardHash {
-    /// Which shard.
-    pub shard: Shard,
-    /// Its last entry applied.
-    pub seq: Seq,
-    /// The chain hash there.
-    pub chain: ChainHash,
-    /// blake3 of the shard's part of the state.
-    pub state: [u8; 32],
-}
-
 /// Starts a client off.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Welcome {
@@ -310,170 +214,6 @@ pub struct AckMark {
     pub written: Seq,
     /// Last entry that survives loss of power; 0 while there is no journal.
     pub synced: Seq,
-}
-
-/// A session, as listed.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct SessionInfo {
-    /// Its identity.
-    pub id: SessionId,
-    /// Its label.
-    pub label: String,
-    /// Who is attached: id, kind, name, and whether it leads the layout.
-    pub attachments: Vec<(AttachmentId, AttachmentKind, String, bool)>,
-    /// How many windows.
-    pub windows: u64,
-    /// Names of the buffers that differ from their files.
-    pub modified: Vec<String>,
-}
-
-/// A buffer, as listed.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct BufferInfo {
-    /// Its id.
-    pub id: BufferId,
-    /// Its name.
-    pub name: String,
-    /// Its version.
-    pub version: Version,
-    /// Code points.
-    pub len: u64,
-    /// Whether it differs from its file.
-    pub is_modified: bool,
-    /// Who leads it.
-    pub leader: AttachmentId,
-}
-
-/// A session with its buffers, tags included.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct SessionSummary {
-    pub info: SessionInfo,
-    pub buffers: Vec<BufferInfo>,
-}
-
-/// What one attachment has computed of a session.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Hashes {
-    pub of: AttachmentId,
-    /// One for each shard, in order.
-    pub shards: Vec<ShardHash>,
-    /// The hash over all of them.
-    pub state: [u8; 32],
-}
-
-/// Consecutive entries of a shard.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Entries {
-    pub entries: Vec<Bytes>,
-    /// The first seq that is still kept.
-    pub floor: Seq,
-    /// The seq of the shard's last entry.
-    pub head: Seq,
-}
-
-/// An answer as it travels. [`super::typed`] turns it into the type that its request names.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Answer {
-    /// It was done.
-    Done,
-    Session(SessionSummary),
-    /// A piece of bytes; more follow under the same request until `is_last`.
-    Piece {
-        /// The bytes.
-        bytes: Bytes,
-        /// Whether nothing follows.
-        is_last: bool,
-    },
-    Hashes(Hashes),
-    Entries(Entries),
-    /// Lines for a person.
-    Lines(Vec<String>),
-    /// A file's buffer.
-    Opened {
-        /// The buffer.
-        buffer: BufferId,
-        /// Whether the file does not exist yet.
-        is_new: bool,
-    },
-    /// A process began.
-    Started(ProcessId),
-    /// A piece of a text; more follow under the same request.
-    Text(String),
-    /// A process ended, with its exit code or 128 plus the signal.
-    Exited(i32),
-    /// The registry; its entries follow under the same request.
-    Registry(Registry),
-    /// The next entry of the registry.
-    Registered(RegistryEntry),
-}
-
-/// What went wrong, as a code that programs act on.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum ErrorCode {
-    /// Bytes that are no message, or a message out of place.
-    Protocol,
-    /// The append names a fence that is not the current one.
-    Fenced,
-    /// The append's seq is not the next one.
-    WrongSeq,
-    /// The operation does not fit the shard, or cannot be applied to it.
-    BadOp,
-    /// The client does not lead the shard.
-    NotLeader,
-    /// No such session, shard, buffer, tool or file.
-    NotFound,
-    /// It exists already.
-    Exists,
-    /// The file changed on disk since it was read or written.
-    ChangedOnDisk,
-    /// The operating system refused.
-    System,
-    /// A limit was reached.
-    Limit,
-    /// Not allowed.
-    Denied,
-    /// The same request may succeed later.
-    Retry,
-    /// The append has entries of a proposal that the leader was not asked about, or not any more:
-    /// its author may have been told that it did not happen.
-    Withdrawn,
-    /// The daemon was stopped on purpose, so a client must not start another.
-    Stopped,
-}
-
-/// An error for the peer: what is wrong and what to do.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
-#[error("{message}")]
-pub struct ErrorMessage {
-    /// What a program acts on.
-    pub code: ErrorCode,
-    /// What a person reads.
-    pub message: String,
-}
-
-impl ErrorMessage {
-    /// Returns the error for a request that has reached a part of the daemon that cannot serve it.
-    #[must_use]
-    pub fn misplaced() -> Self {
-        Self::new(ErrorCode::Protocol, "this request is not valid here")
-    }
-
-    /// Returns the error with which a daemon that was asked to stop ends requests and connections.
-    #[must_use]
-    pub fn daemon_stop(advice: &str) -> Self {
-        Self::new(
-            ErrorCode::Stopped,
-            alloc::format!("the daemon stopped; {advice}"),
-        )
-    }
-
-    /// Returns an error with these words.
-    pub fn new(code: ErrorCode, message: impl Into<String>) -> Self {
-        Self {
-            code,
-            message: message.into(),
-        }
-    }
 }
 
 /// What the daemon says.
@@ -529,4 +269,8 @@ pub enum ServerMessage {
         /// The text.
         text: String,
     },
+    /// Bulk data for a remote UI.
+    Delivery(Delivery),
+    /// Says which command has caused what follows.
+    Attribution(Attribution),
 }

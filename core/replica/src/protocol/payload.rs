@@ -5,8 +5,8 @@
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
+use super::answer::{Answer, ErrorCode, ErrorMessage};
 use crate::limits;
-use crate::protocol::{Answer, ErrorCode, ErrorMessage};
 
 /// Encodes a value as an answer.
 ///

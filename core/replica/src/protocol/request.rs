@@ -14,12 +14,15 @@ use alloc::vec::Vec;
 use serde::{Deserialize, Serialize};
 
 use super::agent::{AgentRequest, Root};
+use super::answer::{Entries, ErrorMessage, Hashes, SessionInfo, SessionSummary};
+use super::argument::{Pipe, Run, SessionName, ToolOrder};
 use super::catalogue::CatalogueRequest;
 use super::channel::ToTool;
 use super::comparison::ComparisonRequest;
 use super::event::Topic;
 use super::exec::{Packet, Report, Submission};
 use super::feed::FeedRequest;
+use super::figures::{DaemonStatus, Figures, ToolInfo, ToolLoad};
 use super::history::HistoryRequest;
 use super::presence::PresenceRequest;
 use super::shell::{Login, Mention, Origin, Project};
@@ -29,10 +32,7 @@ use super::typed::{
     answer_types,
 };
 use super::versions::VersionRequest;
-use super::{
-    DaemonStatus, Entries, ErrorMessage, Figures, Hashes, Pipe, Run, SessionInfo, SessionName,
-    SessionSummary, ToolInfo, ToolLoad, ToolOrder, terminal, trust,
-};
+use super::{terminal, trust};
 use crate::bytes::Bytes;
 use crate::ids::{
     AttachmentId, BufferId, Epoch, ExecId, ProcessId, Seq, Shard, TermId, Version, WindowId,

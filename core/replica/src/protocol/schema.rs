@@ -11,6 +11,7 @@ use alloc::vec::Vec;
 use serde::de::value::{Error, U32Deserializer};
 use serde::de::{self, DeserializeOwned, DeserializeSeed, Visitor};
 
+use super::typed::AnswerWalker;
 use super::wire::PROTOCOL;
 use super::{ClientMessage, ServerMessage};
 use crate::dice::Dice;
@@ -81,6 +82,12 @@ impl Walker {
     }
 }
 
+impl AnswerWalker for Walker {
+    fn walk_answer<T: DeserializeOwned>(&mut self, request: &str) {
+        self.walk::<T>(request, WALK_COUNT / 40);
+    }
+}
+
 /// Returns values of a type, with small numbers for their ids.
 pub(crate) fn samples<T: DeserializeOwned>(count: usize) -> Vec<T> {
     Walker::new().walk("sample", count)
@@ -118,7 +125,7 @@ impl<'de> de::Deserializer<'de> for &mut Walker {
         deserialize_byte_buf visit_byte_buf |small| alloc::vec![small; 16],
     }
 
-    serde::forward_to_deserialize_any! { f32 f64 unit_struct identifier ignored_any }
+    serde::forward_to_deserialize_any! { f32 f64 identifier ignored_any }
 
     fn deserialize_any<V: Visitor<'de>>(self, _: V) -> Result<V::Value, Error> {
         panic!(
@@ -128,6 +135,15 @@ impl<'de> de::Deserializer<'de> for &mut Walker {
     }
 
     fn deserialize_unit<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Error> {
+        visitor.visit_unit()
+    }
+
+    fn deserialize_unit_struct<V: Visitor<'de>>(
+        self,
+        name: &'static str,
+        visitor: V,
+    ) -> Result<V::Value, Error> {
+        self.note(name);
         visitor.visit_unit()
     }
 
@@ -285,8 +301,7 @@ impl<'de> de::VariantAccess<'de> for Variant<'_> {
 /// Walks through the answers, which travel as bytes inside a reply.
 fn walk_answers(walker: &mut Walker) {
     use super::{
-        agent, catalogue, cause, comparison, event, feed, history, presence, request, timeline,
-        versions,
+        agent, catalogue, comparison, event, history, presence, request, timeline, versions,
     };
 
     let tables = [
@@ -307,10 +322,8 @@ fn walk_answers(walker: &mut Walker) {
         versions::VersionRequest::walk_answers,
     ];
     for walk in tables {
-        walk(walker, WALK_COUNT / 40);
+        walk(walker);
     }
-    walker.walk::<cause::Attribution>("attribution", WALK_COUNT / 40);
-    walker.walk::<feed::Delivery>("delivery", WALK_COUNT / 40);
 }
 
 #[test]
@@ -327,7 +340,8 @@ fn the_schema_changes_only_with_the_protocol_number() {
     assert!(
         SCHEMAS.last() == Some(&(PROTOCOL, hash)),
         "the messages have changed, and their hash is {hash}. If protocol {PROTOCOL} is released, \
-         raise PROTOCOL in wire.rs and add a row to SCHEMAS in schema.rs. Otherwise change the last row."
+         raise PROTOCOL in wire.rs and add a row to SCHEMAS in schema.rs. Otherwise \
+         change the last row."
     );
     assert!(SCHEMAS.is_sorted_by(|earlier, later| earlier.0 < later.0));
 }

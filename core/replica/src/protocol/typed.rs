@@ -21,10 +21,10 @@ use core::marker::PhantomData;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
+use super::answer::{Answer, Entries, ErrorMessage, Hashes, SessionSummary};
 use super::payload;
 use crate::bytes::Bytes;
 use crate::ids::{BufferId, ProcessId};
-use crate::protocol::{Answer, Entries, ErrorMessage, Hashes, SessionSummary};
 
 /// A request of the enum `R` whose answer is a `T`.
 #[derive(Debug)]
@@ -212,6 +212,12 @@ own_variant! {
     Entries(Entries),
 }
 
+/// Is shown the type of each answer in a table.
+#[cfg(test)]
+pub(crate) trait AnswerWalker {
+    fn walk_answer<T: DeserializeOwned>(&mut self, request: &str);
+}
+
 /// An [`Answer::Piece`] whose bytes are passed on as they are.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Piece {
@@ -301,8 +307,8 @@ macro_rules! answer_types {
             )*
 
             #[cfg(test)]
-            pub(crate) fn walk_answers(walker: &mut $crate::protocol::schema::Walker, count: usize) {
-                $(walker.walk::<$answer>(stringify!($requests $variant), count);)*
+            pub(crate) fn walk_answers(walker: &mut impl $crate::protocol::typed::AnswerWalker) {
+                $(walker.walk_answer::<$answer>(stringify!($requests $variant));)*
             }
 
             /// Adds the codec with which the daemon answers.

@@ -9,11 +9,11 @@ use alloc::vec::Vec;
 
 use serde::{Deserialize, Serialize};
 
+use super::answer::{Answer, ErrorMessage};
 use super::comparison::Show;
 use super::payload;
 use super::typed::{AnswerCodec, Payload, answer_types};
 use crate::bytes::Bytes;
-use crate::protocol::{Answer, ErrorMessage};
 use crate::stored::history::{FileChange, HistoryMark, Remark};
 use crate::text::charset::Charset;
 

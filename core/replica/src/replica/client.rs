@@ -85,7 +85,7 @@ use crate::ids::{
 use crate::model::entry::{MetaOp, Op, Origin};
 use crate::model::proposal::{self, Atomicity, Change, Outcome, Proposal, Refusal};
 use crate::model::state::State;
-use crate::protocol::feed::{self, DELIVERY, Inventory};
+use crate::protocol::feed::{self, Inventory};
 use crate::protocol::{
     ClientMessage, ErrorCode, ErrorMessage, Hello, Resumed, ServerMessage, ShardHash, Welcome,
 };
@@ -421,9 +421,7 @@ impl Client {
                 self.decide_queued(out);
             }
             ServerMessage::ProposeResult { id, outcome } => self.on_outcome(id, outcome, out),
-            ServerMessage::Reply {
-                request: DELIVERY, ..
-            } => self.on_feed(&message, out),
+            ServerMessage::Delivery(delivery) => self.on_feed(delivery, out),
             ServerMessage::Reply { request, answer } => {
                 self.events.push(ClientEvent::Reply { request, answer });
             }
@@ -438,8 +436,10 @@ impl Client {
                 }
             }
             ServerMessage::Error { error, shards } => self.on_error(error, &shards, out),
-            // An owner that has a clipboard handles `Copied` itself.
-            ServerMessage::Pong(_) | ServerMessage::Copied { .. } => {}
+            // These are for the client's owner.
+            ServerMessage::Pong(_)
+            | ServerMessage::Copied { .. }
+            | ServerMessage::Attribution(_) => {}
         }
         self.deliver(out);
         mem::take(&mut self.events)
@@ -563,10 +563,7 @@ impl Client {
         self.events.push(ClientEvent::Resumed);
     }
 
-    fn on_feed(&mut self, message: &ServerMessage, out: &mut Vec<ClientMessage>) {
-        let Some(delivery) = feed::Delivery::of(message) else {
-            return;
-        };
+    fn on_feed(&mut self, delivery: feed::Delivery, out: &mut Vec<ClientMessage>) {
         let node = self.node.as_mut().filter(|_| self.connection.is_ready());
         match self.connection.arrivals.receive(node, delivery) {
             Ok(None) => {}

@@ -112,7 +112,7 @@ impl Feed {
             .map(|it| (*it, Transfer::of_copy(*it)));
         self.deferred = transfers.gather();
         self.flow.forget_probes();
-        Delivery::Omitted(omitted).to_message()
+        ServerMessage::Delivery(Delivery::Omitted(omitted))
     }
 
     /// Returns all that a UI can have which has not asked for its snapshot.
@@ -219,7 +219,9 @@ impl Feed {
     }
 
     fn probe(&mut self, now: Millis) -> Option<ServerMessage> {
-        Some(Delivery::Probe(self.flow.probe(now)?).to_message())
+        Some(ServerMessage::Delivery(Delivery::Probe(
+            self.flow.probe(now)?,
+        )))
     }
 
     /// Wanted files go first, then wanted scrollback, then hidden files: each the smallest first.

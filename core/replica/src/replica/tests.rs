@@ -193,9 +193,16 @@ impl World {
         ConnectionId::new(self.last_id as u64)
     }
 
-    /// Adds a UI that asks the leader for the session.
+    /// Adds a UI that asks the others for the lead.
     fn ui(&mut self) -> usize {
         self.join_as(hello(Takeover::Transfer))
+    }
+
+    /// Adds a UI that asks the others for every lease.
+    fn take_over(&mut self) -> usize {
+        let ui = self.watcher();
+        self.send(ui, Client::take_over(false));
+        ui
     }
 
     /// Adds a UI that takes the session without asking.

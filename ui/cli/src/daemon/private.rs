@@ -2,8 +2,8 @@
 
 use apex_replica::model::proposal::Refusal;
 
-use super::incumbent::Incumbent;
 use crate::error::CliError;
+use crate::incumbent::Incumbent;
 use crate::output::{can_ask, complain};
 
 /// Warns about each unsaved private buffer, and on a terminal asks. Without one, it fails unless a

@@ -1,9 +1,8 @@
 //! Terminals that a stopped daemon has left running, or would end.
 
-use apex_client::keep::state_dir;
-
 use crate::ask::{Context, Missing};
 use crate::error::CliError;
+use crate::incumbent::terminal_count;
 use crate::output::{self, complain};
 
 /// Returns whether to start a missing daemon: only it can reach the terminals of a killed one.
@@ -13,12 +12,6 @@ pub(crate) fn start_for_terminals(context: &Context) -> Missing {
     } else {
         Missing::Fail
     }
-}
-
-/// Returns how many terminals on this machine can outlive their daemon.
-pub(crate) fn terminal_count() -> usize {
-    let sockets = state_dir("terminals").and_then(std::fs::read_dir);
-    sockets.map_or(0, Iterator::count)
 }
 
 pub(super) fn warn_too_old() -> Result<(), CliError> {

@@ -4,9 +4,7 @@ use std::collections::BTreeMap;
 
 use apex_replica::ids::BufferId;
 use apex_replica::model::buffer::Buffer;
-use apex_replica::protocol::ErrorCode;
 use apex_replica::protocol::agent::{AgentRequest, Content, File, OnDisk};
-use apex_replica::protocol::typed::Typed;
 use serde_json::{Value, json};
 
 use super::calls::{Failure, warn};
@@ -18,14 +16,7 @@ pub(super) type Differences = BTreeMap<BufferId, OnDisk>;
 
 /// Compares the buffers at or under a path with their files.
 pub(super) async fn compare(session: &mut Session, path: &str) -> Result<Differences, Failure> {
-    let Typed { request, codec } = AgentRequest::compare(path.into());
-    match session.request(request).await {
-        Err(CliError::Answer(error)) if error.code == ErrorCode::Protocol => {
-            session.is_daemon_old = true;
-            Ok(Differences::new())
-        }
-        answer => Ok(codec.decode(&answer?)?),
-    }
+    session.ask(AgentRequest::compare(path.into())).await
 }
 
 /// Like [`compare`], after reloading the buffers that have no unsaved changes.

@@ -34,8 +34,6 @@ pub(super) struct Session {
     pub(super) versions: Versions,
     /// The view of a file that had the focus last.
     pub(super) last_file: Option<ViewId>,
-    /// Whether the daemon has turned out to be unable to compare buffers with their files.
-    pub(super) is_daemon_old: bool,
     /// The buffers of deleted files that the agent has created anew, each with the version of its
     /// last save before that.
     pub(super) recreated: BTreeMap<BufferId, Version>,
@@ -74,7 +72,6 @@ impl Session {
             following,
             root,
             versions: Versions::default(),
-            is_daemon_old: false,
             recreated: BTreeMap::new(),
             borrowed: BTreeSet::new(),
             typed_at: Instant::now(),

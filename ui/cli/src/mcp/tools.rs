@@ -156,10 +156,6 @@ async fn read(session: &mut Session, call: &Read) -> Result {
         let warning = "the file has changed since this version; `read` it without `version`";
         warn(&mut result, warning.into());
     }
-    if session.is_daemon_old {
-        let warning = "the editor's daemon is too old to notice changes on disk; tell the user";
-        warn(&mut result, warning.into());
-    }
     Ok(result)
 }
 

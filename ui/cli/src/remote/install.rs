@@ -12,8 +12,8 @@ use super::keyboard::{self, Queueing};
 use super::shell::{Server, Shell};
 use super::version::VERSION;
 use crate::error::CliError;
+use crate::gateways;
 use crate::output::complain;
-use crate::web;
 
 /// Whether the user allows an installation.
 #[derive(Clone, Copy, Debug)]
@@ -51,7 +51,7 @@ pub(crate) async fn connect(
         let _queueing = takes_keys.then(Queueing::start);
         let installing = Box::pin(async move {
             shell.install(&server, &archive).await?;
-            web::renew_gateways(Some(remote.destination())).await;
+            gateways::renew(Some(remote.destination())).await;
             shell.connect().await
         });
         tokio::select! {
@@ -81,7 +81,7 @@ pub(super) async fn install(remote: &Remote) -> Result<String, CliError> {
     }
     let (server, archive) = choose(&mut shell).await?;
     shell.install(&server, &archive).await?;
-    web::renew_gateways(Some(destination)).await;
+    gateways::renew(Some(destination)).await;
     Ok(format!("installed apex in ~/.apex-remote on {destination}"))
 }
 

@@ -9,8 +9,9 @@ use apex_sys::process::Process;
 use super::store::Store;
 use super::version;
 use crate::ask::{Asker, Context, Missing};
-use crate::daemon::{self, Incumbent, Terminals};
+use crate::daemon;
 use crate::error::CliError;
+use crate::incumbent::{Incumbent, Terminals};
 use crate::output::complain;
 
 const PROGRAM: &str = "~/.apex-remote/current/apex";
@@ -43,7 +44,7 @@ async fn restart(context: &Context, store: &Store) -> Result<(), CliError> {
     }
     daemon.stop(Terminals::Keep)?;
     Asker::connect(context, Missing::Start).await?;
-    crate::web::renew_gateways(None).await;
+    crate::gateways::renew(None).await;
     Ok(())
 }
 

@@ -9,11 +9,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::{fs, io};
 
-use apex_client::link::route::Route;
 use apex_client::link::start::installed_successor;
-use apex_client::path::path_of;
-use apex_config::settings::KEYMAPS;
-use apex_replica::protocol::Takeover;
 use apex_sys::private;
 use apex_ui_model::shutdown::UnsentKeys;
 use rustix::stdio::stdin;
@@ -23,8 +19,6 @@ use rustix::termios::{
 };
 use serde::{Deserialize, Serialize};
 
-use super::Request;
-use crate::ask::Context;
 use crate::discovery;
 use crate::error::CliError;
 
@@ -93,16 +87,12 @@ impl Modes {
     }
 }
 
-/// Becomes the installed `apex`, in the same session and role. Returns only if that fails.
-pub(super) fn restart(
-    context: &Context,
-    request: &Request,
-    unsent_keys: Vec<UnsentKeys>,
-) -> CliError {
+/// Becomes the installed `apex`. Returns only if that fails.
+pub(super) fn restart(arguments: &[OsString], unsent_keys: Vec<UnsentKeys>) -> CliError {
     let error = match make_raw() {
         Ok(modes) => {
             let handover = Handover { modes, unsent_keys };
-            let Err(error) = execute(context, request, &handover);
+            let Err(error) = execute(arguments, &handover);
             handover.restore_terminal();
             error
         }
@@ -122,16 +112,12 @@ fn make_raw() -> io::Result<Modes> {
 }
 
 #[expect(clippy::disallowed_methods, reason = "it replaces this process")]
-fn execute(
-    context: &Context,
-    request: &Request,
-    handover: &Handover,
-) -> io::Result<std::convert::Infallible> {
+fn execute(arguments: &[OsString], handover: &Handover) -> io::Result<std::convert::Infallible> {
     let program = installed_successor().ok_or(io::ErrorKind::NotFound)?;
     let file = write(handover)?;
     let mut command = Command::new(program);
     let error = (command.arg("--continue").arg(&file))
-        .args(arguments(context, request))
+        .args(arguments)
         .exec();
     fs::remove_file(file).ok();
     Err(error)
@@ -150,29 +136,4 @@ fn write(handover: &Handover) -> io::Result<PathBuf> {
         .open(&path)?;
     serde_json::to_writer(file, handover)?;
     Ok(path)
-}
-
-fn arguments(context: &Context, request: &Request) -> Vec<OsString> {
-    let mut options = vec![format!("--session={}", context.session)];
-    if let Route::Ssh(remote) = &context.route {
-        options.push(format!("--ssh={}", remote.destination()));
-    }
-    options.extend(request.name.iter().map(|name| format!("--name={name}")));
-    let keymap = request.vim_keys.map(|is_vim| KEYMAPS[usize::from(is_vim)]);
-    options.extend(keymap.map(|keymap| format!("--keys={keymap}")));
-
-    let waits = request.options.waits;
-    let flags = [
-        ("--read-only", request.is_read_only),
-        ("--watch", request.takeover == Takeover::Watch),
-        ("--wait", waits),
-        ("--private", waits && request.options.is_private),
-    ];
-    let flags = flags.into_iter().filter(|(_, is_set)| *is_set);
-    options.extend(flags.map(|(flag, _)| flag.into()));
-
-    // Only a UI that waits for its files has to know them. They are open already.
-    let files = request.places.iter().filter(|_| waits);
-    let files = files.map(|place| path_of(&place.path).into());
-    options.into_iter().map(Into::into).chain(files).collect()
 }

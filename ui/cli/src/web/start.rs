@@ -14,10 +14,11 @@ use apex_gateway_control::{
 use tokio::time::timeout;
 
 use super::describe::duration;
-use super::{control, renew};
+use super::target;
 use crate::ask::{Asker, Context, Missing};
 use crate::error::CliError;
 use crate::follow::Following;
+use crate::gateways;
 use crate::output::{Output, complain};
 use crate::{discovery, place};
 
@@ -69,12 +70,12 @@ pub(super) async fn run(
     arguments: &Arguments,
     output: &mut Output,
 ) -> Result<(), CliError> {
-    let directory = control::directory(context)?;
+    let directory = target::directory(context)?;
     ensure_gateway(context, &directory, arguments.listen()?).await?;
     let Some(Answer::Link(Link { id, link, redirect })) =
-        control::ask(&directory, &Request::Link(arguments.link_options()?)).await?
+        gateways::ask(&directory, &Request::Link(arguments.link_options()?)).await?
     else {
-        return Err(control::unexpected());
+        return Err(gateways::unexpected());
     };
     if arguments.json {
         output.json(&serde_json::json!({
@@ -155,21 +156,21 @@ pub(super) async fn ensure_gateway(
     mut listen: Listen,
 ) -> Result<(), CliError> {
     // This may replace an older daemon, and its gateways with it, so it precedes the lock.
-    control::program()?;
+    gateways::program()?;
     ensure_session(context).await?;
 
-    let _lock = control::lock_for_start(directory)?;
-    if let Some(running) = control::status(directory).await? {
+    let _lock = gateways::lock_for_start(directory)?;
+    if let Some(running) = gateways::status(directory).await? {
         if listen != Listen::default() && listen != running.options {
             return Err(CliError::Tool(format!(
                 "the session is already served at {} with other options; run `apex web stop` first",
                 running.url
             )));
         }
-        if !renew::is_outdated(&running)? {
+        if !gateways::is_outdated(&running)? {
             return Ok(());
         }
-        renew::stop(directory).await?;
+        gateways::stop(directory).await?;
         listen = running.options;
     }
     if context.route.is_remote() {
@@ -189,14 +190,14 @@ pub(super) async fn ensure_gateway(
     let transfer = beside_daemon(context, &apex, &[&session, super::NAME, "transfer"]);
     let config = Config {
         directory: directory.clone(),
-        target: control::target(context),
+        target: target::target(context),
         working_directory: place::absolute(".", &context.directory)?,
         listen,
         proxies: proxies(context, &apex),
         preferences: vec![apex.into(), super::NAME.into(), "preferences".into()],
         transfer,
     };
-    for warning in control::launch(&config).await? {
+    for warning in gateways::launch(&config).await? {
         complain(&format!("apex: {warning}\n"));
     }
     Ok(())

@@ -3,10 +3,8 @@
 use std::collections::BTreeMap;
 use std::io::Write;
 
-use apex_commands::exec::sets_variables;
-use apex_replica::ids::{ExecId, ProcessId, SERVER, Shard, ViewId};
-use apex_replica::model::entry::{Exec, MetaOp, Op};
-use apex_replica::model::proposal::Change;
+use apex_replica::ids::ProcessId;
+use apex_replica::model::entry::{MetaOp, Op};
 use apex_replica::protocol::exec::{Mode, Packet, Submission};
 use apex_replica::protocol::request::CommandRequest;
 use apex_replica::protocol::typed::Typed;
@@ -73,12 +71,6 @@ pub(crate) async fn run(
     let answer = loop {
         match following.take_reply() {
             None => exits.step(following).await?,
-            Some(Err(error))
-                if error.code == ErrorCode::Protocol
-                    && matches!(submission.mode, Mode::Execute | Mode::Look) =>
-            {
-                return run_unobserved(following, submission).await;
-            }
             Some(answer) => break answer.map_err(CliError::Answer)?,
         }
     };
@@ -118,51 +110,5 @@ pub(crate) async fn run(
             }
         }
     }
-    Ok(())
-}
-
-/// Sends a command through a daemon that can only pass it to a UI.
-async fn run_unobserved(following: &mut Following, submission: Submission) -> Result<(), CliError> {
-    let (node, Submission { window, text, mode }) = (following.node(), submission);
-    if node
-        .log()
-        .lease(Shard::Layout)
-        .is_none_or(|lease| lease.holder == SERVER)
-    {
-        let message = "no UI leads the session, and this daemon needs one to run commands; \
-                       start `apex`, or upgrade with `apex daemon restart`";
-        return Err(failure(ErrorCode::NotFound, message));
-    }
-    if mode == Mode::Look {
-        following
-            .propose(vec![Change::Look { window, text }])
-            .await?;
-    } else if sets_variables(&text) {
-        let message = "this daemon is too old to set variables; upgrade with `apex daemon restart`";
-        return Err(failure(ErrorCode::Protocol, message));
-    } else {
-        let view = ViewId::Body(window);
-        let found = node
-            .state()
-            .buffer_of(view)
-            .and_then(|id| Some((id, node.state().buffer(id)?)));
-        let (buffer, body) =
-            found.ok_or_else(|| failure(ErrorCode::NotFound, "the window has been closed"))?;
-        let exec = Exec {
-            id: ExecId::default(),
-            asked_by: following.attachment(),
-            view,
-            buffer,
-            version: body.version(),
-            at: body.view(view).unwrap_or_default().dot,
-            text,
-            argument: String::new(),
-            is_look: false,
-        };
-        following
-            .request("the command", MetaOp::Exec(Box::new(exec)))
-            .await?;
-    }
-    complain("apex: the command was sent, but the daemon is too old to report results\n");
     Ok(())
 }

@@ -12,6 +12,7 @@ use crate::limits::GRACE_UI_MS;
 use crate::model::entry::{BufferKind, Exec, MetaOp};
 use crate::model::plumb::DECLINED_MS;
 use crate::model::proposal::{Change, Proposal};
+use crate::protocol::ServerMessage;
 use crate::protocol::cause::{Attribution, Cause, Subject, moves_focus, needs_right};
 use crate::settings::claims;
 
@@ -229,7 +230,7 @@ impl Authority {
         if let Some(connection) = self.connection_of(ui)
             && self.attachments.is_ui(ui)
         {
-            let message = Attribution(cause, what).to_message();
+            let message = ServerMessage::Attribution(Attribution(cause, what));
             out.push(Output::Send(connection, message));
         }
     }

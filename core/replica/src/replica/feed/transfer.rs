@@ -97,7 +97,10 @@ impl Transfer {
         state.reduce(self.shard);
         let bytes = state.to_snapshot();
         let len = bytes.len();
-        out.push(Delivery::Placeholder(self.shard, bytes.into()).to_message());
+        out.push(ServerMessage::Delivery(Delivery::Placeholder(
+            self.shard,
+            bytes.into(),
+        )));
         len
     }
 
@@ -111,7 +114,7 @@ impl Transfer {
                     .log()
                     .mark(shard)
                     .expect("a transfer ends with its shard");
-                out.push(Delivery::Begin(mark, copy.left()).to_message());
+                out.push(ServerMessage::Delivery(Delivery::Begin(mark, copy.left())));
                 self.stage = Stage::Copying(Box::new(copy));
                 self.step(node, room, out)
             }
@@ -119,7 +122,10 @@ impl Transfer {
                 let mut bytes = Vec::new();
                 copy.write(room, &mut bytes);
                 let mut len = bytes.len();
-                out.push(Delivery::Piece(shard, bytes.into()).to_message());
+                out.push(ServerMessage::Delivery(Delivery::Piece(
+                    shard,
+                    bytes.into(),
+                )));
                 if copy.left() == 0 {
                     self.stage = Stage::CatchingUp(0);
                     // The copy has an older screen than the placeholder that it replaces.
@@ -135,14 +141,11 @@ impl Transfer {
                 let len = rest.len().min(room);
                 let is_last = len == rest.len();
                 let bytes = rest[..len].into();
-                out.push(
-                    Delivery::Fragment {
-                        shard,
-                        bytes,
-                        is_last,
-                    }
-                    .to_message(),
-                );
+                out.push(ServerMessage::Delivery(Delivery::Fragment {
+                    shard,
+                    bytes,
+                    is_last,
+                }));
                 *start += len;
                 self.queued_len -= len as u64;
                 if is_last {

@@ -9,7 +9,7 @@ fn a_second_ui_takes_over_by_transfer_and_nothing_typed_is_lost() {
     world.peer(first).is_held = true;
     world.type_text(first, view, "hello");
     world.peer(first).is_asleep = true;
-    let second = world.ui();
+    let second = world.take_over();
     assert!(!world.is_leading(second), "only requested");
     world.wake(first);
     assert!(world.is_leading(second));
@@ -159,7 +159,7 @@ fn entries_missed_during_a_resync_are_reported_to_the_owner() {
 fn reclaims_and_grants_record_the_position_of_the_log() {
     let (mut world, _, second, buffer, view) = overtaken();
     world.type_and_run(second, view, "more");
-    world.ui();
+    world.take_over();
     let log = world.log();
     let shard = Shard::Buffer(buffer);
     let mut changes = 0;
@@ -296,7 +296,7 @@ fn repeated_and_competing_requests_do_not_extend_the_deadline() {
 fn a_takeover_completes_when_the_holder_disconnects() {
     let (mut world, first, buffer, view) = opened();
     world.peer(first).is_asleep = true;
-    let second = world.ui();
+    let second = world.take_over();
     assert!(!world.is_leading(second), "only requested");
     world.disconnect(first);
     assert!(world.is_leading(second), "without a grace period");
@@ -336,7 +336,6 @@ fn a_resumed_attachment_keeps_its_role() {
     let first = world.join_as(hello);
     assert!(world.is_leading(first));
     assert!(world.node(second).leads(Shard::Buffer(buffer)));
-    // A displaced UI does not lead when it resumes, even if nobody else does.
     world.send(second, Client::take_over(true));
     let hello = world.resuming_hello(first, Takeover::Transfer);
     world.disconnect(first);
@@ -348,9 +347,8 @@ fn a_resumed_attachment_keeps_its_role() {
     world.type_text(second, view, "x");
     world.decide(second, []).unwrap();
     world.detach(second);
+    // A UI that was taken over leads again when it resumes, if nobody else does.
     let first = world.join_as(hello);
-    assert!(!world.is_leading(first));
-    world.send(first, Client::take_over(false));
     assert!(world.is_leading(first));
     world.check_text(buffer, "x");
 }
@@ -360,7 +358,7 @@ fn entries_in_transit_count_as_unsynced_after_their_lease_is_released() {
     let (mut world, first, buffer, view) = opened();
     world.peer(first).is_held = true;
     world.type_text(first, view, "abc");
-    let second = world.ui();
+    let second = world.take_over();
     assert!(!world.node(first).leads(Shard::Buffer(buffer)), "released");
     assert!(world.client(first).unsynced_count() >= 3);
     world.wake(first);

@@ -1,6 +1,7 @@
 //! An attachment's settings and lease requests are removed when it detaches.
 
 use super::*;
+use crate::model::records::SHARING_UI;
 
 fn set(world: &mut World, index: usize, key: &str, value: &str) {
     let (key, value) = (key.to_string(), Some(value.to_string()));
@@ -10,7 +11,10 @@ fn set(world: &mut World, index: usize, key: &str, value: &str) {
 /// Returns the settings as "key=value", in order.
 fn settings(world: &World) -> Vec<String> {
     let settings = &world.state().meta().settings;
-    let lines = settings.iter().map(|(key, value)| format!("{key}={value}"));
+    let own = settings
+        .iter()
+        .filter(|(key, _)| SHARING_UI.parameter(key).is_none());
+    let lines = own.map(|(key, value)| format!("{key}={value}"));
     lines.collect()
 }
 

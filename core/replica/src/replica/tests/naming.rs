@@ -95,17 +95,17 @@ fn an_overtaken_rename_is_applied() {
 #[test]
 fn a_name_being_typed_during_a_takeover_is_applied() {
     // The typing has arrived or not, and the other UI asks or steals.
-    for (is_held, takeover) in [
-        (true, Takeover::Steal),
-        (false, Takeover::Steal),
-        (false, Takeover::Transfer),
+    for (is_held, join) in [
+        (true, World::steal as fn(&mut World) -> usize),
+        (false, World::steal),
+        (false, World::take_over),
     ] {
         let (mut world, first, buffer, window) = scene();
         world.peer(first).is_held = is_held;
         retype_name(&mut world, first, window, "/tmp/new");
         world.run();
         assert_eq!(world.buffer(buffer).name(), "/tmp/x", "not given yet");
-        let second = world.join_as(hello(takeover));
+        let second = join(&mut world);
         type_at_end(&mut world, second, ViewId::Body(window), "#");
         world.wake(first);
         tags::commit_rename(world.node(first)).unwrap();
@@ -133,7 +133,7 @@ fn a_name_being_typed_survives_a_snapshot() {
 fn a_rename_after_a_release_goes_to_the_next_leader() {
     let (mut world, first, buffer, window) = scene();
     retype_name(&mut world, first, window, "/tmp/new");
-    let second = world.ui();
+    let second = world.take_over();
     let node = world.node(first);
     assert!(!node.leads(Shard::Buffer(buffer)), "nobody has it yet");
     tags::commit_rename(node).unwrap();

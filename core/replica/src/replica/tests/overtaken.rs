@@ -266,18 +266,17 @@ fn a_proposal_in_the_log_succeeds_without_its_leaders_decision() {
 }
 
 #[test]
-fn a_refused_proposal_is_not_in_the_log() {
+fn a_proposal_that_loses_one_of_its_buffers_to_a_steal_is_applied_once() {
     let (mut world, first, tool, buffer, _) = with_tool();
     let (other, _) = world.open(first, "/tmp/y");
     let second = world.watcher();
     world.peer(first).is_held = true;
     let changes = vec![edit(buffer, 6, (0, 0), "#"), edit(other, 0, (0, 0), "#")];
-    let id = world.propose(tool, changes);
+    world.propose(tool, changes);
     world.peer(first).is_asleep = true;
     world.request_lease(second, Shard::Buffer(other), true);
     world.wake(first);
-    assert_eq!(world.refusal(tool, id), Refusal::SplitLeadership);
-    assert_eq!([world.text(buffer), world.text(other)], ["abcdef", ""]);
+    assert_eq!([world.text(buffer), world.text(other)], ["#abcdef", "#"]);
     assert!(!world.client(first).is_recovering());
     world.check();
 }

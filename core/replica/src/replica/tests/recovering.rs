@@ -352,7 +352,9 @@ fn a_damaged_journal_is_reported_and_not_guessed_at() {
     }
     world.disk.write(usize::MAX);
     let kept = world.disk.kept().unwrap();
-    let (first, _) = kept.items[0];
+    let is_entries = |(_, item): &(Place, Item)| matches!(item, Item::Entries(_));
+    let at = kept.items.iter().position(is_entries).unwrap();
+    let (first, _) = kept.items[at];
     let run = incarnation(50);
     let error = |damage: &dyn Fn(&mut Kept)| {
         let mut kept = kept.clone();
@@ -360,10 +362,10 @@ fn a_damaged_journal_is_reported_and_not_guessed_at() {
         Authority::recover(kept, run, Millis::new(1)).err()
     };
     assert_eq!(error(&|_| ()), None);
-    let gap = error(&|kept| drop(kept.items.remove(1)));
+    let gap = error(&|kept| drop(kept.items.remove(at + 1)));
     assert_eq!(gap, Some(RecoverError::Gap(Place::new(first.raw() + 2))));
     let records = |kept: &mut Kept, damage: &dyn Fn(&mut Record)| {
-        let Item::Entries(records) = &mut kept.items[0].1 else {
+        let Item::Entries(records) = &mut kept.items[at].1 else {
             panic!("typing is entries");
         };
         damage(SharedRecord::make_mut(&mut records[0]));

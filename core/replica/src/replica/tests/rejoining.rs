@@ -280,7 +280,7 @@ fn rejected_creations_are_not_repeated_forever() {
 fn a_lost_release_is_sent_again() {
     let (mut world, ui, buffer, view) = with_text("abc");
     world.peer(ui).is_held = true;
-    let second = world.ui();
+    let second = world.take_over();
     // The release is in transit.
     assert!(!world.is_leading(ui) && !world.is_leading(second));
     world.cut(ui);

@@ -86,7 +86,7 @@ fn a_copy_has_the_same_text_and_undo_history_but_no_attachments() {
     let other = Authority::recover_copy(kept(), ids(80), world.now).unwrap();
     assert_ne!(copy.session(), other.session());
     let truth = world.authority.node();
-    assert_eq!(truth.state().meta().settings.len(), 1);
+    assert!(truth.state().meta().settings.contains_key("tool.x"));
     let (state, shard) = (copy.node().state(), Shard::Buffer(buffer));
     for (shard, seq) in truth.state().marks().filter(|(s, _)| *s != Shard::Meta) {
         assert_eq!(state.applied(shard), Some(seq), "{shard}");

@@ -46,7 +46,7 @@ fn a_former_leader_retains_its_typing_until_it_is_synced() {
     let (mut world, buffer, view) = paused();
     world.type_and_run(UI, view, " cd");
     assert_eq!(world.client(UI).unsynced_count(), 3);
-    let second = world.ui();
+    let second = world.take_over();
     assert!(world.is_leading(second));
     assert_eq!(world.client(UI).unsynced_count(), 3, "after the release");
     world.prepend(second, view, "X ");
@@ -62,7 +62,7 @@ fn a_former_leader_retains_its_typing_until_it_is_synced() {
 fn a_snapshot_waits_until_the_clients_overtaken_entries_are_synced() {
     let (mut world, _, view) = paused();
     world.type_and_run(UI, view, "cd");
-    let second = world.ui();
+    let second = world.take_over();
     world.type_and_run(second, view, "X");
     let before = world.snapshot_count(UI);
     world.send(UI, ClientMessage::Resync);
@@ -294,7 +294,7 @@ fn an_author_that_leads_gets_retry_only_once_its_replica_is_rolled_back() {
 fn a_restart_completes_a_takeover() {
     let (mut world, ..) = paused();
     world.peer(UI).is_asleep = true;
-    let second = world.ui();
+    let second = world.take_over();
     assert!(!world.is_leading(second));
     world.sync_items(usize::MAX);
     world.crash(None);

@@ -121,7 +121,7 @@ fn a_takeover_has_priority_over_a_waiting_tool() {
     let tool = tool(&mut world);
     world.peer(ui).is_asleep = true;
     ask(&mut world, tool, buffer);
-    let second = world.ui();
+    let second = world.take_over();
     let (other, me) = (world.id(second), world.id(tool));
     assert!(is_refused(&world, me));
     ask(&mut world, tool, buffer);

@@ -175,7 +175,12 @@ fn a_buffer_with_another_leader_is_undone_by_a_proposal() {
 
 #[test]
 fn a_changed_buffer_with_another_leader_is_refused_by_name() {
-    let (mut world, [first, second], [a, b], [view_a, view_b]) = shared();
+    let (mut world, [first, other_ui], [a, b], [view_a, view_b]) = shared();
+    // Undo passes over another UI's edit, but not over a tool's.
+    world.detach(other_ui);
+    let second = world.tool();
+    world.allow_leases(second, Some(10_000));
+    world.request_lease(second, Shard::Buffer(b), false);
     world.peer(second).is_held = true;
     world.type_text(second, view_b, "2");
     let undone = step(&mut world, first, view_a, Direction::Back);
@@ -212,8 +217,10 @@ fn undo_is_kept_over_put_get_rename_takeover_and_a_fresh_replica() {
     world.run();
     assert_eq!(world.text(buffer), "ONE ");
     // Another UI starts from a snapshot and takes over.
-    let second = world.ui();
+    let second = world.take_over();
     assert!(world.is_leading(second));
+    // The edits of a UI that has left belong to every other one.
+    world.detach(first);
     let known = |world: &World| {
         let buffer = world.buffer(buffer);
         let name = String::from(buffer.name());

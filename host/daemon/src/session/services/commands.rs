@@ -228,6 +228,11 @@ mod tests {
             CommandRequest::Run(submission.clone()),
         );
         commands.advance(&mut ctx);
+        // The UI first has to show that it is not frozen.
+        let now = ctx.now();
+        ctx.authority
+            .note_activity(now, ui.attachment, None, &mut ctx.out);
+        commands.advance(&mut ctx);
         commands.advance(&mut ctx);
         assert_eq!(
             ctx.answers(&ui),

@@ -48,8 +48,8 @@ impl Feed {
     }
 
     pub(crate) fn observe(&mut self, message: &ServerMessage) {
-        if let Some(Delivery::Probe(number)) = Delivery::of(message) {
-            self.probe = Some(number);
+        if let ServerMessage::Delivery(Delivery::Probe(number)) = message {
+            self.probe = Some(*number);
         }
     }
 

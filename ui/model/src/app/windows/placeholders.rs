@@ -7,7 +7,6 @@ use apex_replica::ids::{BufferId, Shard, ViewId};
 use apex_replica::model::buffer::View;
 use apex_replica::model::entry::BufferKind;
 use apex_replica::protocol::ServerMessage;
-use apex_replica::protocol::feed::DELIVERY;
 use apex_replica::text::Span;
 
 use crate::app::workspace::Workspace;
@@ -59,10 +58,7 @@ pub(crate) struct BareTerminals(Vec<(ViewId, View)>);
 
 impl BareTerminals {
     pub(crate) fn before(ws: &Workspace, message: &ServerMessage) -> Self {
-        if !matches!(
-            message,
-            ServerMessage::Reply { request, .. } if *request == DELIVERY
-        ) {
+        if !matches!(message, ServerMessage::Delivery(_)) {
             return Self(Vec::new());
         }
         let is_bare = |view| {

@@ -60,7 +60,7 @@ async fn a_put_under_a_stale_epoch_is_refused() {
     let mut editor = Editor::open("one").await;
     editor.insert(0, "x");
     let (buffer, stale) = (editor.id, editor.ui.version_and_epoch(editor.id));
-    let mut second = editor.daemon.ui().await;
+    let mut second = editor.daemon.take_over().await;
     editor.ui.until(|ui| !ui.leads(buffer)).await;
     second.until(|ui| ui.leads(buffer)).await;
     let answer = editor.ui.put_at(buffer, stale, None, true).await;

@@ -160,6 +160,13 @@ impl TestDaemon {
         self.join(AttachmentKind::Ui, "main").await
     }
 
+    /// Attaches a UI that asks the others for every lease.
+    pub(super) async fn take_over(&self) -> Attachment {
+        let mut ui = self.ui().await;
+        ui.send(Client::take_over(false)).await;
+        ui
+    }
+
     pub(super) async fn tool(&self) -> Attachment {
         self.join(AttachmentKind::Tool, "main").await
     }
@@ -186,11 +193,13 @@ impl Peer {
         self.send(&request.into_message(id)).await;
     }
 
-    /// Skips hash marks, which arrive whenever the session is idle. Returns `None` at the end.
+    /// Skips hash marks, which arrive whenever the session is idle, and the empty proposals that
+    /// measure a link. Returns `None` at the end.
     pub(super) async fn receive(&mut self) -> Option<ServerMessage> {
         loop {
             match self.frames.next_server().unwrap() {
                 Some(ServerMessage::HashMarks(_)) => continue,
+                Some(ServerMessage::Propose(it)) if it.id.raw() == 0 => continue,
                 Some(message) => return Some(message),
                 None => {}
             }

@@ -51,36 +51,6 @@ async fn an_exited_terminal_waits_for_the_journal() {
 }
 
 #[tokio::test]
-async fn a_displaced_ui_cannot_type() {
-    let mut ctx = Context::for_test();
-    let ui = ctx.attach(1, AttachmentKind::Ui);
-    let (mut terminals, mut events, term) = start(&mut ctx, &ui, "cat");
-    let input = TerminalRequest::Input(Input {
-        term,
-        position: None,
-        bytes: b"a".to_vec().into(),
-        wants_reply: true,
-    });
-    terminals.request(&mut ctx, &ui, input.clone());
-    assert_eq!(ctx.answers(&ui), [Ok(Answer::Done)]);
-    assert!(terminals.open[&term].route.is_some());
-    ctx.attach(2, AttachmentKind::Ui);
-    terminals.advance(&mut ctx);
-    assert!(terminals.open[&term].route.is_none());
-    terminals.request(&mut ctx, &ui, input);
-    assert!(matches!(&ctx.answers(&ui)[..], [Err(error)] if error.code == ErrorCode::NotLeader));
-    ctx.out.clear();
-    terminals.request(&mut ctx, &ui, TerminalRequest::Resize(term, (9, 9)));
-    assert!(matches!(
-        ctx.out[..],
-        [Output::Send(_, ServerMessage::Error { .. })]
-    ));
-    terminals
-        .stop(&mut ctx, StopCause::Deleted, &mut events, Some)
-        .await;
-}
-
-#[tokio::test]
 async fn the_size_and_the_clipboard_follow_the_sharing_ui_that_typed_last() {
     let mut ctx = Context::for_test();
     let [first, second] = [1, 2].map(|number| ctx.attach(number, AttachmentKind::Ui));

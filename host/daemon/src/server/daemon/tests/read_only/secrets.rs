@@ -136,7 +136,7 @@ async fn no_byte_that_a_viewer_receives_holds_a_secret() {
 
     // The grants of a takeover carry the hashes of all logs.
     let hashes = editor.private_hashes();
-    let mut second = editor.daemon.ui().await;
+    let mut second = editor.daemon.take_over().await;
     editor.ui.until(|it| !it.leads(editor.id)).await;
     editor
         .ui

@@ -4,6 +4,7 @@ use std::io::{self, Read as _, Write as _};
 use std::os::unix::net::UnixStream;
 use std::time::Duration;
 
+use apex_client::keep::state_dir;
 use apex_client::link::runtime::RuntimeDir;
 use apex_client::link::{LinkError, connect_bare};
 use apex_replica::protocol::succession::{self, Line, Stakes, Testament};
@@ -12,9 +13,10 @@ use apex_replica::timeouts::Deadline;
 use rustix::io::Errno;
 use rustix::process::{Pid, Signal, kill_process};
 
-use super::terminal_count;
-use crate::ask::ANSWER_SECONDS;
 use crate::error::CliError;
+
+/// How long a daemon may take to answer.
+const PATIENCE: Duration = Duration::from_secs(10);
 
 /// What becomes of the terminals when the daemon stops.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -48,7 +50,7 @@ impl Incumbent {
     /// Fails with [`LinkError::NoDaemon`] if none runs.
     pub(crate) async fn find(directory: &RuntimeDir) -> Result<Self, CliError> {
         let stream = connect_bare(directory).await?;
-        let patience = Deadline::Answer.scale_duration(Duration::from_secs(ANSWER_SECONDS));
+        let patience = Deadline::Answer.scale_duration(PATIENCE);
         let blocking = stream.into_std().and_then(|stream| {
             stream.set_nonblocking(false)?;
             stream.set_read_timeout(Some(patience))?;
@@ -124,4 +126,10 @@ impl Incumbent {
         io::copy(stream, &mut io::sink()).ok();
         Ok(())
     }
+}
+
+/// Returns how many terminals on this machine can outlive their daemon.
+pub(crate) fn terminal_count() -> usize {
+    let sockets = state_dir("terminals").and_then(std::fs::read_dir);
+    sockets.map_or(0, Iterator::count)
 }

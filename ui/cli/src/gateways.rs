@@ -9,41 +9,24 @@ use std::process::Stdio;
 use std::time::Duration;
 
 use apex_client::keep::state_dir;
-use apex_client::link::route::Route;
-use apex_gateway_control::{
-    Answer, Config, Directory, PROGRAM, Reply, Request, Status, Target, encode,
-};
+use apex_client::link::remote::Destination;
+use apex_gateway_control::{Answer, Config, Directory, PROGRAM, Reply, Request, Status, encode};
 use apex_sys::private;
+use apex_sys::process::Process;
 use apex_sys::socket::with_short_path;
 use tokio::io::{AsyncBufReadExt as _, AsyncRead, AsyncWriteExt as _, BufReader};
 use tokio::net::UnixStream;
 use tokio::process::Command;
 use tokio::time::timeout;
 
-use crate::ask::Context;
 use crate::error::CliError;
+use crate::output::complain;
 
 /// The time that a gateway has to start or to answer.
 const ANSWER_TIME: Duration = Duration::from_secs(30);
 
-pub(super) fn target(context: &Context) -> Target {
-    let ssh = match &context.route {
-        Route::Ssh(remote) => Some(remote.destination().to_string()),
-        Route::Socket(..) => None,
-    };
-    Target {
-        session: context.session.clone(),
-        ssh,
-    }
-}
-
-/// Returns the directory of the gateway for the context's session.
-pub(super) fn directory(context: &Context) -> Result<Directory, CliError> {
-    Ok(Directory::of(&parent()?, &target(context)))
-}
-
 /// Returns the directory of every gateway that has ever run.
-pub(super) fn directories() -> Result<Vec<Directory>, CliError> {
+pub(crate) fn directories() -> Result<Vec<Directory>, CliError> {
     let entries = match std::fs::read_dir(parent()?) {
         Err(error) if error.kind() == ErrorKind::NotFound => return Ok(Vec::new()),
         entries => entries.map_err(CliError::System)?,
@@ -55,7 +38,7 @@ pub(super) fn directories() -> Result<Vec<Directory>, CliError> {
 }
 
 /// Returns the gateway's program, which is beside this one.
-pub(super) fn program() -> Result<PathBuf, CliError> {
+pub(crate) fn program() -> Result<PathBuf, CliError> {
     let program = apex_sys::program::path()
         .map_err(CliError::System)?
         .with_file_name(PROGRAM);
@@ -69,7 +52,7 @@ pub(super) fn program() -> Result<PathBuf, CliError> {
 }
 
 /// Waits until no other command is starting this gateway. The next one waits for the result's drop.
-pub(super) fn lock_for_start(directory: &Directory) -> Result<File, CliError> {
+pub(crate) fn lock_for_start(directory: &Directory) -> Result<File, CliError> {
     let lock = || {
         private::create_dir(&directory.0)?;
         let file = private::options()
@@ -86,7 +69,7 @@ pub(super) fn lock_for_start(directory: &Directory) -> Result<File, CliError> {
 }
 
 /// Starts a gateway, waits until it listens, and returns its warnings.
-pub(super) async fn launch(config: &Config) -> Result<Vec<String>, CliError> {
+pub(crate) async fn launch(config: &Config) -> Result<Vec<String>, CliError> {
     let program = program()?;
     let start = async {
         let mut child = Command::new(&program)
@@ -114,7 +97,7 @@ pub(super) async fn launch(config: &Config) -> Result<Vec<String>, CliError> {
 }
 
 /// Returns the state of a gateway, or `None` if it is not running.
-pub(super) async fn status(directory: &Directory) -> Result<Option<Status>, CliError> {
+pub(crate) async fn status(directory: &Directory) -> Result<Option<Status>, CliError> {
     match ask(directory, &Request::Status).await? {
         Some(Answer::Status(status)) => Ok(Some(status)),
         Some(_) => Err(unexpected()),
@@ -123,7 +106,7 @@ pub(super) async fn status(directory: &Directory) -> Result<Option<Status>, CliE
 }
 
 /// Returns a gateway's answer, or `None` if it is not running.
-pub(super) async fn ask(
+pub(crate) async fn ask(
     directory: &Directory,
     request: &Request,
 ) -> Result<Option<Answer>, CliError> {
@@ -153,11 +136,11 @@ pub(super) async fn ask(
     }
 }
 
-pub(super) fn unexpected() -> CliError {
+pub(crate) fn unexpected() -> CliError {
     CliError::Tool("the gateway stopped or sent an unexpected reply; try again".into())
 }
 
-fn parent() -> Result<PathBuf, CliError> {
+pub(crate) fn parent() -> Result<PathBuf, CliError> {
     state_dir("web").map_err(CliError::System)
 }
 
@@ -182,4 +165,54 @@ async fn read_reply(input: impl AsyncRead + Unpin) -> io::Result<Reply> {
         return Err(io::Error::other("the gateway exited"));
     }
     Ok(serde_json::from_str(&line)?)
+}
+
+/// Renews the gateways to this machine's daemon, or to that of a server. A failure is a warning.
+///
+/// It takes another process, because this one may be the proxy of a gateway, which ends with it.
+pub(crate) async fn renew(server: Option<&Destination>) {
+    if outdated(server.map(ToString::to_string))
+        .await
+        .is_ok_and(|all| all.is_empty())
+    {
+        return;
+    }
+    let renewing = async {
+        Command::new(apex_sys::program::path()?)
+            .args(server.map(|it| format!("--ssh={it}")))
+            .args(["web", "renew"])
+            .process_group(0)
+            .stdin(Stdio::null())
+            .stdout(Stdio::null())
+            .stderr(Stdio::null())
+            .status()
+            .await
+    };
+    if !renewing.await.is_ok_and(|status| status.success()) {
+        complain("apex: a gateway was not upgraded; run `apex web stop`, then `apex web start`\n");
+    }
+}
+
+pub(crate) async fn outdated(server: Option<String>) -> Result<Vec<(Directory, Status)>, CliError> {
+    let mut all = Vec::new();
+    for directory in directories()? {
+        if let Some(running) = status(&directory).await?
+            && running.target.ssh == server
+            && is_outdated(&running)?
+        {
+            all.push((directory, running));
+        }
+    }
+    Ok(all)
+}
+
+pub(crate) fn is_outdated(running: &Status) -> Result<bool, CliError> {
+    Ok(Process::from(running.pid).runs_other_than(&program()?))
+}
+
+/// Returns once the gateway has exited. Its port stays reserved for the next one.
+pub(crate) async fn stop(directory: &Directory) -> Result<(), CliError> {
+    ask(directory, &Request::Stop).await?;
+    let lock = File::open(directory.lock()).and_then(|file| file.lock_shared());
+    lock.map_err(CliError::System)
 }

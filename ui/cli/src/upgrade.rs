@@ -6,10 +6,10 @@ use apex_client::link::start::{Launch, connect_or_start};
 use apex_replica::model::proposal::Refusal;
 use apex_replica::protocol::wire::Preamble;
 
-use super::incumbent::{Incumbent, Terminals};
 use crate::error::CliError;
+use crate::gateways;
+use crate::incumbent::{Incumbent, Terminals};
 use crate::output;
-use crate::web;
 
 /// Starts the installed daemon in place of an older one. Sessions and terminals continue. If
 /// anything else would be lost, it asks on a terminal, and otherwise refuses.
@@ -25,7 +25,7 @@ pub(crate) async fn replace_older(directory: &RuntimeDir) -> Result<(), CliError
     }
 
     connect_or_start(directory, Launch::of_process).await?;
-    web::renew_gateways(None).await;
+    gateways::renew(None).await;
     Ok(())
 }
 

@@ -1,0 +1,188 @@
+//! What the daemon replies to a request: an answer, or an error.
+
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use serde::{Deserialize, Serialize};
+
+use crate::bytes::Bytes;
+use crate::ids::{AttachmentId, BufferId, ProcessId, Seq, SessionId, Shard, Version};
+use crate::model::entry::{AttachmentKind, ChainHash};
+use crate::model::registry::{Registry, RegistryEntry};
+
+/// What one party computed of one shard.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ShardHash {
+    /// Which shard.
+    pub shard: Shard,
+    /// Its last entry applied.
+    pub seq: Seq,
+    /// The chain hash there.
+    pub chain: ChainHash,
+    /// blake3 of the shard's part of the state.
+    pub state: [u8; 32],
+}
+
+/// A session, as listed.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SessionInfo {
+    /// Its identity.
+    pub id: SessionId,
+    /// Its label.
+    pub label: String,
+    /// Who is attached: id, kind, name, and whether it leads the layout.
+    pub attachments: Vec<(AttachmentId, AttachmentKind, String, bool)>,
+    /// How many windows.
+    pub windows: u64,
+    /// Names of the buffers that differ from their files.
+    pub modified: Vec<String>,
+}
+
+/// A buffer, as listed.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BufferInfo {
+    /// Its id.
+    pub id: BufferId,
+    /// Its name.
+    pub name: String,
+    /// Its version.
+    pub version: Version,
+    /// Code points.
+    pub len: u64,
+    /// Whether it differs from its file.
+    pub is_modified: bool,
+    /// Who leads it.
+    pub leader: AttachmentId,
+}
+
+/// A session with its buffers, tags included.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SessionSummary {
+    pub info: SessionInfo,
+    pub buffers: Vec<BufferInfo>,
+}
+
+/// What one attachment has computed of a session.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Hashes {
+    pub of: AttachmentId,
+    /// One for each shard, in order.
+    pub shards: Vec<ShardHash>,
+    /// The hash over all of them.
+    pub state: [u8; 32],
+}
+
+/// Consecutive entries of a shard.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Entries {
+    pub entries: Vec<Bytes>,
+    /// The first seq that is still kept.
+    pub floor: Seq,
+    /// The seq of the shard's last entry.
+    pub head: Seq,
+}
+
+/// An answer as it travels. [`super::typed`] turns it into the type that its request names.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Answer {
+    /// It was done.
+    Done,
+    Session(SessionSummary),
+    /// A piece of bytes; more follow under the same request until `is_last`.
+    Piece {
+        /// The bytes.
+        bytes: Bytes,
+        /// Whether nothing follows.
+        is_last: bool,
+    },
+    Hashes(Hashes),
+    Entries(Entries),
+    /// Lines for a person.
+    Lines(Vec<String>),
+    /// A file's buffer.
+    Opened {
+        /// The buffer.
+        buffer: BufferId,
+        /// Whether the file does not exist yet.
+        is_new: bool,
+    },
+    /// A process began.
+    Started(ProcessId),
+    /// A piece of a text; more follow under the same request.
+    Text(String),
+    /// A process ended, with its exit code or 128 plus the signal.
+    Exited(i32),
+    /// The registry; its entries follow under the same request.
+    Registry(Registry),
+    /// The next entry of the registry.
+    Registered(RegistryEntry),
+}
+
+/// What went wrong, as a code that programs act on.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum ErrorCode {
+    /// Bytes that are no message, or a message out of place.
+    Protocol,
+    /// The append names a fence that is not the current one.
+    Fenced,
+    /// The append's seq is not the next one.
+    WrongSeq,
+    /// The operation does not fit the shard, or cannot be applied to it.
+    BadOp,
+    /// The client does not lead the shard.
+    NotLeader,
+    /// No such session, shard, buffer, tool or file.
+    NotFound,
+    /// It exists already.
+    Exists,
+    /// The file changed on disk since it was read or written.
+    ChangedOnDisk,
+    /// The operating system refused.
+    System,
+    /// A limit was reached.
+    Limit,
+    /// Not allowed.
+    Denied,
+    /// The same request may succeed later.
+    Retry,
+    /// The append has entries of a proposal that the leader was not asked about, or not any more:
+    /// its author may have been told that it did not happen.
+    Withdrawn,
+    /// The daemon was stopped on purpose, so a client must not start another.
+    Stopped,
+}
+
+/// An error for the peer: what is wrong and what to do.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
+#[error("{message}")]
+pub struct ErrorMessage {
+    /// What a program acts on.
+    pub code: ErrorCode,
+    /// What a person reads.
+    pub message: String,
+}
+
+impl ErrorMessage {
+    /// Returns the error for a request that has reached a part of the daemon that cannot serve it.
+    #[must_use]
+    pub fn misplaced() -> Self {
+        Self::new(ErrorCode::Protocol, "this request is not valid here")
+    }
+
+    /// Returns the error with which a daemon that was asked to stop ends requests and connections.
+    #[must_use]
+    pub fn daemon_stop(advice: &str) -> Self {
+        Self::new(
+            ErrorCode::Stopped,
+            alloc::format!("the daemon stopped; {advice}"),
+        )
+    }
+
+    /// Returns an error with these words.
+    pub fn new(code: ErrorCode, message: impl Into<String>) -> Self {
+        Self {
+            code,
+            message: message.into(),
+        }
+    }
+}
