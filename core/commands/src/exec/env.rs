@@ -310,7 +310,9 @@ pub fn is_being_read(client: &Client, buffer: BufferId) -> bool {
         return false;
     };
     let lease = node.log().lease(shard);
-    client.can_lead()
-        && !node.leads(shard)
-        && lease.is_some_and(|it| [SERVER, node.attachment()].contains(&it.holder))
+    let is_coming = lease.is_some_and(|it| {
+        // A lease that this UI has released to another is still recorded as its own.
+        it.holder == SERVER || it.holder == node.attachment() && it.pending.is_none()
+    });
+    client.can_lead() && !node.leads(shard) && is_coming
 }

@@ -555,3 +555,10 @@ fn actions_land_in_place_across_orderly_takeovers() {
 fn actions_land_in_place_across_steals_and_crashes() {
     check_sessions(20, &[]);
 }
+
+#[test]
+fn a_file_that_passes_to_another_ui_is_not_taken_for_one_that_is_being_read() {
+    let released = [Step::TakeOver(1), Step::Send(1), Step::Receive(0)];
+    let acted = [Step::Edit("select-end"), Step::SwitchFile];
+    Run::new(3).play(&[&[Step::Other("undo")], &released[..], &acted].concat());
+}
