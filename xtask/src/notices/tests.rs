@@ -148,7 +148,7 @@ fn the_distribution_credits_crates_grammars_engines_and_themes() {
         "\ntungstenite ",
         "\nlsp-types ",
         "] LICENSE-BoringSSL",
-        "] c_src/mimalloc/",
+        "] mimalloc/LICENSE",
         "] oniguruma/COPYING",
         "] quickjs/LICENSE",
         "] syntaxes/02_Extra/AWK/LICENSE",

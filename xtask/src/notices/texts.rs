@@ -79,6 +79,9 @@ fn substitutes(package: &Package, packages: &Packages) -> Result<Vec<Text>, Chor
     match (name, package.licence.as_deref().unwrap_or_default()) {
         (_, "Apache-2.0 WITH LLVM-exception") if is_of_wasmtime => borrowed("wasmtime", packages),
         ("ec4rs", licence @ "Apache-2.0") => Ok(vec![stored(licence, "The standard text")?]),
+        // Both crates are part of the allocator's repository, whose licence comes with its source.
+        ("libmimalloc-sys", "MIT") => Ok(Vec::new()),
+        ("mimalloc", "MIT") => borrowed("libmimalloc-sys", packages),
         ("rquickjs-core" | "rquickjs-sys", "MIT") => borrowed("rquickjs", packages),
         ("tree-sitter-cpp", "MIT") => from_pypi("tree-sitter-cpp 0.23.4"),
         ("tree-sitter-html", "MIT") => from_pypi("tree-sitter-html 0.23.2"),
