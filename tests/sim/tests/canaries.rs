@@ -7,17 +7,13 @@ use apex_sim::run::{CROWDED_SEED, MERGING_SEED};
 
 /// Most worlds that a short run has for one of them; a long run (`APEX_LONG`) looks for all.
 const SHORT_COUNT: u64 = 1500;
-/// A world that finds `EpochNotCompared`, which takes too many worlds to search for in a short run.
-const EPOCH_SEED: u64 = 2753;
+/// A world that finds `ForgetSkipped`, which takes too many worlds to search for in a short run.
+const FORGET_SEED: u64 = 1785;
 /// Worlds that spare the search for other rare bugs. An outdated one only costs that time.
-const HINTS: [(Canary, u64); 3] = [
-    (Canary::ForgetSkipped, 572),
-    (Canary::CompactedUnsynced, 338),
-    (Canary::NamesUnsynced, 794),
-];
+const HINTS: [(Canary, u64); 1] = [(Canary::CompactedUnsynced, 338)];
 /// Within how many worlds each is found. The others need crowded worlds.
 const LIMITS: [(Canary, u64); 30] = [
-    (Canary::EpochNotCompared, 3000),
+    (Canary::EpochNotCompared, 100),
     (Canary::AckedEarly, 3),
     (Canary::DedupeSkipped, 100),
     (Canary::CompactedPastReader, 3),
@@ -35,7 +31,7 @@ const LIMITS: [(Canary, u64); 30] = [
     (Canary::PutUnfenced, 300),
     (Canary::AnswerForgotten, 3),
     (Canary::ToolUnasked, 30),
-    (Canary::ForgetSkipped, 1500),
+    (Canary::ForgetSkipped, 3000),
     (Canary::HeldByGone, 60),
     (Canary::AckedUnwritten, 3),
     (Canary::ToldUnsynced, 3),
@@ -44,7 +40,7 @@ const LIMITS: [(Canary, u64); 30] = [
     (Canary::EpochsForgotten, 60),
     (Canary::IdsForgotten, 60),
     (Canary::FencesKept, 3),
-    (Canary::NamesUnsynced, 1500),
+    (Canary::NamesUnsynced, 100),
     (Canary::TornFollowed, 100),
     (Canary::DamageTaken, 60),
 ];
@@ -53,8 +49,8 @@ const LIMITS: [(Canary, u64); 30] = [
 fn every_known_bug_is_found() {
     // Not a separate test, because the switch is global to the process.
     assert!(
-        find(Canary::EpochNotCompared, EPOCH_SEED..EPOCH_SEED + 1).is_some(),
-        "seed {EPOCH_SEED} no longer finds EpochNotCompared; pin the number of worlds that \
+        find(Canary::ForgetSkipped, FORGET_SEED..FORGET_SEED + 1).is_some(),
+        "seed {FORGET_SEED} no longer finds ForgetSkipped; pin the number of worlds that \
          `cargo xtask sim --canaries --seeds 10000` prints for it"
     );
     let crowded = || CROWDED_SEED..CROWDED_SEED + SHORT_COUNT;

@@ -397,7 +397,7 @@ fn what_was_typed_into_a_window_that_closes_while_its_text_stays_is_recovered() 
 }
 
 #[test]
-fn what_was_typed_while_a_file_was_read_lands_when_another_ui_took_over_meanwhile() {
+fn what_was_typed_while_a_file_was_read_lands_when_another_ui_joins_meanwhile() {
     let (mut world, _) = half_read();
     let view = world.uis[0].app.ws.focus.unwrap();
     world.act(0, "type ab");
@@ -406,7 +406,7 @@ fn what_was_typed_while_a_file_was_read_lands_when_another_ui_took_over_meanwhil
     world.read_on();
     world.pass(1);
     assert!(
-        world.shown(0, view).starts_with("abcd"),
+        world.shown(0, view).contains("line 6\nabcd|line 8"),
         "{}",
         world.shown(0, view)
     );

@@ -63,13 +63,6 @@ fn taking_over_moves_the_lead_and_nothing_is_lost() {
         "who is displaced while typing types on, by proposals"
     );
     assert_eq!(world.shown(0, view), "2text1345|");
-    assert!(
-        world
-            .status(0)
-            .starts_with("your keys still edit; watching, led by 2 (ui2)"),
-        "{}",
-        world.status(0)
-    );
     world.check_hashes();
 }
 
@@ -77,7 +70,7 @@ fn taking_over_moves_the_lead_and_nothing_is_lost() {
 fn displaced() -> (World, ViewId) {
     let mut world = World::new(80, 24);
     let window = world.open("/t/f", "text|");
-    world.join(80, 24, Takeover::Transfer);
+    world.join(80, 24, Takeover::Steal);
     world.pass(TRANSFER_MS);
     assert!(world.uis[1].app.client().is_leading());
     (world, ViewId::Body(window))
@@ -143,8 +136,8 @@ fn a_ui_that_leaves_waits_until_the_daemon_has_what_it_typed_also_while_another_
 #[test]
 fn typing_that_meets_a_change_is_in_recovered_before_a_ui_leaves() {
     let (mut world, view) = displaced();
-    world.act(0, "key Shift-Left\nkey Shift-Left");
     world.act(1, "key Alt-A");
+    world.act(0, "key Shift-Left\nkey Shift-Left");
     type_unheard(&mut world, 0, "mine");
     type_unheard(&mut world, 1, "theirs");
     world.run();

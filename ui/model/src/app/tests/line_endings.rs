@@ -55,8 +55,8 @@ fn open(text: &str, eol: Option<&str>, is_displaced: bool) -> (World, ViewId) {
     buffers::set_buffer(node, buffer, "indent", Some("on")).unwrap();
     world.run();
     if is_displaced {
-        world.join(40, 30, Takeover::Transfer);
-        world.pass(10_000);
+        world.join(40, 30, Takeover::Steal);
+        world.act(1, "key Left");
         assert!(world.uis[0].app.is_displaced(view));
     }
     (world, view)

@@ -210,8 +210,9 @@ fn end_waits_for_the_rest_of_a_line_that_is_being_read() {
 fn a_displaced_ui_plays_a_macro_as_one_undo() {
     let (mut world, _) = recorded("|a\nb\n", "x End y Right");
     world.join(80, 24, Takeover::Steal);
+    world.act(1, "key Left");
     world.keys(PLAY);
     assert_eq!(text(&world), "xay\nxby\n");
-    world.act(1, "key Ctrl-Z");
+    world.act(0, "key Ctrl-Z");
     assert_eq!(text(&world), "xay\nb\n");
 }

@@ -156,10 +156,10 @@ fn overlays_take_input_from_the_top_and_paint_in_order() {
 }
 
 #[test]
-fn the_queue_holds_saves_behind_keys_but_lets_exit_pass() {
+fn the_queue_holds_saves_behind_keys_but_lets_a_second_exit_pass() {
     let mut world = World::new(80, 24);
     let [other, view] = ["/t/g", "/t/f"].map(|name| ViewId::Body(world.open(name, "|")));
-    world.join(80, 24, Takeover::Transfer);
+    world.join(80, 24, Takeover::Steal);
     let mut ws = world.uis.remove(0).model.app.ws;
     for edit in [
         Edit::Type("x".into()),
@@ -177,6 +177,7 @@ fn the_queue_holds_saves_behind_keys_but_lets_exit_pass() {
     for (view, text, passes) in [
         (view, "Put", false),
         (other, "Putall", false),
+        (view, "Exit", false),
         (view, "Exit", true),
     ] {
         let admitted = pending::admit_command(

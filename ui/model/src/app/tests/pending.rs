@@ -559,7 +559,7 @@ fn a_proposed_word_is_one_undo_step() {
     assert_eq!(world.text_of("/t/g").unwrap(), "one\ntwo\n");
 
     world.act(0, "key Alt-Right\nb1 two\ntype ab\nkey Home\ntype cd");
-    world.act(1, "key Ctrl-Z");
+    world.act(0, "key Ctrl-Z");
     assert_eq!(world.text_of("/t/g").unwrap(), "one\nabtwo\n");
 }
 

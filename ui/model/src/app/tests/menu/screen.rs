@@ -157,6 +157,7 @@ fn a_message_or_a_prompt_never_covers_the_files() {
 #[test]
 fn a_project_without_a_file_shows_its_keys_and_its_recent_and_changed_files() {
     let mut world = equipped(80);
+    world.uis[0].app.router.commands.has_workers = true;
     home::set(&mut world.uis[0].app.ws, "/t", "/t");
     world.disk.insert("/t/c.rs".into(), "changed\n".into());
     world.keys("Ctrl-K c Ctrl-K c");
