@@ -17,7 +17,7 @@ use super::{ClientMessage, ServerMessage};
 use crate::dice::Dice;
 
 /// The hash of each protocol's schema. The row of a protocol that was released never changes.
-const SCHEMAS: &[(u16, &str)] = &[(3, "")];
+const SCHEMAS: &[(u16, &str)] = &[(3, "e50494ce90150993")];
 /// Enough walks to reach every variant, which the test checks.
 const WALK_COUNT: usize = 20_000;
 /// Collections are empty below this depth, which ends the walk through a recursive type.
@@ -83,8 +83,8 @@ impl Walker {
 }
 
 impl AnswerWalker for Walker {
-    fn walk_answer<T: DeserializeOwned>(&mut self, request: &str) {
-        self.walk::<T>(request, WALK_COUNT / 40);
+    fn walk_type<T: DeserializeOwned>(&mut self, name: &str) {
+        self.walk::<T>(name, WALK_COUNT / 10);
     }
 }
 

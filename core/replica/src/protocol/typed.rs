@@ -212,10 +212,10 @@ own_variant! {
     Entries(Entries),
 }
 
-/// Is shown the type of each answer in a table.
+/// Is shown the types of a table: that of its requests, and that of each answer.
 #[cfg(test)]
 pub(crate) trait AnswerWalker {
-    fn walk_answer<T: DeserializeOwned>(&mut self, request: &str);
+    fn walk_type<T: DeserializeOwned>(&mut self, name: &str);
 }
 
 /// An [`Answer::Piece`] whose bytes are passed on as they are.
@@ -308,7 +308,8 @@ macro_rules! answer_types {
 
             #[cfg(test)]
             pub(crate) fn walk_answers(walker: &mut impl $crate::protocol::typed::AnswerWalker) {
-                $(walker.walk_answer::<$answer>(stringify!($requests $variant));)*
+                walker.walk_type::<Self>(stringify!($requests));
+                $(walker.walk_type::<$answer>(stringify!($requests $variant));)*
             }
 
             /// Adds the codec with which the daemon answers.

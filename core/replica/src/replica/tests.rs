@@ -200,7 +200,7 @@ impl World {
 
     /// Adds a UI that asks the others for every lease.
     fn take_over(&mut self) -> usize {
-        let ui = self.watcher();
+        let ui = self.ui();
         self.send(ui, Client::take_over(false));
         ui
     }
