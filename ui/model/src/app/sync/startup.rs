@@ -323,7 +323,10 @@ impl Startup {
         if is_working || self.deadline.is_none() {
             self.deadline = Some(ws.now.after(STALL_MS));
         }
-        let is_ready = (is_leading || ws.session.is_watcher) && !is_opening;
+        // Keys that overtook the edits of an earlier UI would conflict with them.
+        self.inheritance.place_cursors(ws);
+        let is_inheriting = ws.session.client.is_inheriting();
+        let is_ready = (is_leading || ws.session.is_watcher) && !is_opening && !is_inheriting;
         self.is_finished = !is_working && (is_ready || self.deadline <= Some(ws.now));
         if self.is_finished && is_leading && self.directory.is_none() {
             self.settle_in(ws);
