@@ -255,9 +255,13 @@ async fn start(
         buffer,
         address: String::new(),
     };
-    let landed = following
-        .propose([buffer].into_iter().chain(focus).map(show).collect())
-        .await?;
+    let both = [buffer].into_iter().chain(focus).map(show).collect();
+    let mut landed = following.propose(both).await;
+    let is_closed = |id| following.node().state().buffer(id).is_none();
+    if landed.is_err() && focus.is_some_and(is_closed) {
+        landed = following.propose(vec![show(buffer)]).await;
+    }
+    let landed = landed?;
     let window = landed.first().and_then(|landed| landed.window);
     Ok(window.ok_or(CliError::Unexpected(what))?.raw())
 }
