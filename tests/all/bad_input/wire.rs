@@ -66,6 +66,7 @@ fn bytes_that_are_no_protocol_end_their_own_connection_with_a_typed_error() {
         ),
         (greeted(&cut), "invalid message"),
         (greeted(&[2, 0, 0, 0, 0x33, 0x80]), "0x8033"),
+        (greeted(&[3, 0, 0, 0, 9, 0, 1]), "0x0009"),
         (greeted(&encode_client(&ClientMessage::Resync)), "Hello"),
     ] {
         let mut raw = Raw::connect(&home);
@@ -79,11 +80,6 @@ fn bytes_that_are_no_protocol_end_their_own_connection_with_a_typed_error() {
         );
         check_others(&home, &path, &mut peer);
     }
-    // A kind that may be skipped is skipped.
-    let mut raw = Raw::greet(&home);
-    raw.bytes(&[3, 0, 0, 0, 9, 0, 1]);
-    raw.say(&ClientMessage::Ping(5));
-    assert_eq!(raw.hear(), Some(ServerMessage::Pong(5)));
 }
 
 /// Waits until the daemon has no connections but that of an honest party, and of whoever asks.

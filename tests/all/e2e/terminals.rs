@@ -253,12 +253,10 @@ fn a_watcher_does_not_type() {
     let (mut ui, term) = program(&home, "read x; echo got $x");
     let mut watcher = Peer::join(&home, AttachmentKind::Ui, Takeover::Watch);
     wait_term(&mut watcher, term, Term::is_running);
-    let type_in =
-        |bytes: &[u8]| ClientMessage::tell(TerminalRequest::Type(term, bytes.to_vec().into()));
-    watcher.raw().say(&type_in(b"wrong\r"));
-    let error = watcher.wait(|peer| peer.errors.last().cloned());
-    assert!(error.message.contains("take over"), "{error}");
-    ui.raw().say(&type_in(b"right\r"));
+    let type_in = |bytes: &[u8]| TerminalRequest::Type(term, bytes.to_vec().into());
+    let error = watcher.ask(type_in(b"wrong\r")).unwrap_err();
+    assert!(error.message.contains("watch"), "{error}");
+    ui.raw().say(&ClientMessage::tell(type_in(b"right\r")));
     wait_term(&mut ui, term, |term| shows(term, "got right"));
 }
 

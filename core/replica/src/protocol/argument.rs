@@ -17,7 +17,7 @@ pub enum SessionName {
     Id(SessionId),
 }
 
-/// What a user may order of tools.
+/// An action on a tool.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ToolOrder {
     /// Grants what the manifest of a tool, by name, asks for, bound to its hash.
@@ -76,17 +76,17 @@ pub struct PipeInput {
     /// Of which buffer.
     pub buffer: BufferId,
     /// The version that the positions are of. The daemon may have a newer one in which this part
-    /// is untouched; else it refuses with [`ErrorCode::Retry`].
+    /// is untouched; else it refuses with [`super::ErrorCode::Retry`].
     pub version: Version,
     /// Which part.
     pub at: Span,
 }
 
-/// Where goes what a command prints.
+/// The destination of a command's output.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum PipeOutput {
-    /// Back: [`super::Answer::Started`], [`Answer::Text`]s, [`Answer::Exited`]. A command that prints more
-    /// than [`crate::limits::YIELD_LEN_MAX`] is killed.
+    /// The replies `Started`, `Text` and `Exited`. A command that prints more than
+    /// [`crate::limits::YIELD_LEN_MAX`] is killed.
     Answer,
     /// To `DIR/+Errors`, between its errors; the answer is [`super::Answer::Started`].
     Errors,
