@@ -3,9 +3,7 @@
 use std::collections::VecDeque;
 
 use apex_commands::exec::Job;
-use apex_replica::ids::RequestId;
 use apex_replica::protocol::feed::Delivery;
-use apex_replica::protocol::request::Request;
 use apex_replica::protocol::wire::WireError;
 use apex_replica::protocol::{ClientMessage, HEARTBEAT, ServerMessage};
 use apex_ui_model::handshake::Handshake;

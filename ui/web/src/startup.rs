@@ -8,9 +8,10 @@ use std::collections::{BTreeMap, VecDeque};
 
 use apex_replica::ids::RequestId;
 use apex_replica::model::entry::AttachmentKind;
+use apex_replica::protocol::request::{DaemonRequest, Inspection, Request, TypedDaemonRequest};
 use apex_replica::protocol::wire::WireError;
 use apex_replica::protocol::{
-    Answer, ClientMessage, Hello, ServerMessage, SessionInfo, SessionName, Takeover,
+    Answer, ClientMessage, Entries, Hello, ServerMessage, SessionInfo, SessionName, Takeover,
 };
 use apex_ui_model::layout::Size;
 use apex_ui_model::progress::{Progress, Stage};
@@ -20,6 +21,9 @@ use apex_ui_model::{Event, Model, Opening};
 use crate::imports::{self, now};
 use crate::input::Start;
 use crate::output::Output;
+
+/// The id of every query, since only one is under way at a time.
+const QUERY: RequestId = RequestId::new(1);
 
 #[derive(Debug, Default)]
 pub(crate) struct Startup {
@@ -36,15 +40,13 @@ impl Startup {
     /// Returns the next query, or `None` once the model can be created.
     pub(crate) fn next_query(&self) -> Option<ClientMessage> {
         if !self.found.is_empty() {
-            return Some(ClientMessage::tell(DaemonRequest::ListSessions));
+            return Some(ClientMessage::request(QUERY, DaemonRequest::ListSessions));
         }
         self.orphans.iter().find_map(|orphan| {
             let (shard, from) = orphan.next_unchecked()?;
             let session = orphan.session().map(SessionName::Id);
-            Some(ClientMessage::tell(Request::Inspect(
-                session,
-                Inspection::Entries(shard, from),
-            )))
+            let request = Request::Inspect(session, Inspection::Entries(shard, from));
+            Some(ClientMessage::request(QUERY, request))
         })
     }
 

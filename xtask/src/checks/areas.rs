@@ -80,7 +80,6 @@ pub(super) const AREAS: &[Area] = &[
             "e2e::hashes::",
             "e2e::kills::",
             "e2e::released::",
-            "e2e::streams::",
             "e2e::term_cli::",
             "e2e::versions::",
             "e2e::watchers::",
