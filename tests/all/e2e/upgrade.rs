@@ -106,10 +106,11 @@ fn a_ui_restarts_in_the_new_release_without_losing_a_key() {
 fn keys_for_a_terminal_arrive_once_across_the_restart() {
     let user = Installation::new();
     let script = "echo ready; while read -r line; do echo \"got [$line]\"; done";
-    let mut pty = user.screen(&[]);
-    pty.wait_for_window();
     let terminal = Terminal::new(&user.home, script);
-    pty.point_at("ready");
+    let mut pty = user.screen(&[]);
+    pty.wait_for("ready");
+    pty.keys("started\r");
+    pty.wait_for("got [started]");
     // These keys arrive, but the UI cannot know it.
     user.proxy.hold(Way::Down);
     pty.keys("AA");

@@ -145,7 +145,10 @@ fn private_text_and_running_commands_need_a_yes() {
     user.wait_text(&path, "secret!");
     let public = user.home.file("b", b"");
     user.ok(&["open", text(&public)]);
-    user.ok(&["window", "-w", text(&public), "exec", "sleep 600"]);
+    let windows = user.ok(&["window", "ls"]);
+    let row = windows.lines().find(|row| row.contains(text(&public)));
+    let window = row.unwrap().split_whitespace().next().unwrap();
+    user.ok(&["window", "-w", window, "exec", "sleep 600"]);
 
     user.upgrade();
     let old = user.daemon();
