@@ -134,10 +134,14 @@ class Stopper:
         # These are debugpy's internals. Without them, the test only fails.
         with contextlib.suppress(KeyError, AttributeError):
             debugger = sys.modules["pydevd"].get_global_debugger()
+            arguments = (type(error), error, error.__traceback__)
+            # Without this, debugpy can stop at the wrong line in Python 3.12 and later.
+            if hasattr(debugger, "trigger_exception_handler"):
+                debugger.trigger_exception_handler(arguments)
+                return
             state = thread.additional_info
             state.is_tracing += 1
             try:
-                arguments = (type(error), error, error.__traceback__)
                 debugger.stop_on_unhandled_exception(debugger, thread, state, arguments)
             finally:
                 state.is_tracing -= 1

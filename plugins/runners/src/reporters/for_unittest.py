@@ -144,6 +144,10 @@ class Stopper:
         # These are debugpy's internals. Without them, the test only fails.
         with contextlib.suppress(KeyError, AttributeError):
             debugger = sys.modules["pydevd"].get_global_debugger()
+            # Without this, debugpy can stop at the wrong line in Python 3.12 and later.
+            if hasattr(debugger, "trigger_exception_handler"):
+                debugger.trigger_exception_handler(error)
+                return
             thread.additional_info.is_tracing += 1
             try:
                 debugger.stop_on_unhandled_exception(

@@ -60,7 +60,8 @@ def down(n):
     return n
 threading.Thread(target=down, args=[150], name='Diver').start()
 spin = 0
-while True: spin = 1
+while True:
+    spin = 1
 ";
     let mut project = Project::python(text);
     project.keys_at(4, &[BREAK, DEBUG]);
