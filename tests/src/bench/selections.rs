@@ -89,7 +89,10 @@ impl Ui {
     fn finish(&mut self) -> Vec<ClientMessage> {
         let mut sent = Vec::new();
         self.run_until(|effect| {
-            if let Effect::Send(message) = effect {
+            // Only a real daemon serves requests.
+            if let Effect::Send(message) = effect
+                && !matches!(message, ClientMessage::Request(..))
+            {
                 sent.push(message.clone());
             }
             matches!(effect, Effect::Wait { .. })
