@@ -72,8 +72,9 @@ mypy-sdk)
   rm -rf "$bindings"
   "$folder/bin/componentize-py" --quiet --wit-path "$here/../../wit" --world full-tool \
     bindings "$bindings"
-  # A cache would remember that a module is missing after the interface has gained it.
-  MYPYPATH=$bindings "$folder/bin/mypy" --cache-dir /dev/null --strict \
+  # A cache would remember that a module is missing after the interface has gained it. The code
+  # runs on the Python that componentize-py includes.
+  MYPYPATH=$bindings "$folder/bin/mypy" --cache-dir /dev/null --strict --python-version 3.14 \
     --ignore-missing-imports --follow-imports silent "$@"
   ;;
 bindings)

@@ -244,7 +244,7 @@ fn operations_whose_snapshots_lack_gits_state_are_taken_back_by_their_notes() {
 
     // The snapshots of format 3 are upgraded to such rows.
     let downgrade = "import sqlite3, sys
-with sqlite3.connect(sys.argv[1], 60) as store:
+with sqlite3.connect(sys.argv[1], timeout=60) as store:
     store.execute('UPDATE snapshots SET repository = NULL, last_operation = NULL')";
     let store = store_path(&home);
     let python = toolchains().join("mcp/bin/python");
