@@ -14,7 +14,7 @@ use crate::bytes::Bytes;
 use crate::ids::{AttachmentId, BufferId, ProposalId, RequestId, Version};
 use crate::model::decoration::{Layer, LayerId, Viewport};
 
-/// A message to a UI, carried in a reply to [`super::Request::OpenChannel`].
+/// A message to a UI, carried in a reply to its subscription to the channel.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ToUi {
     /// The UI fell behind, and its subscription has ended. It must subscribe again.

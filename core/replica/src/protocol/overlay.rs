@@ -64,10 +64,9 @@ pub enum Update {
     },
     /// Answers the [`Event::Highlight`] with this id. Each list is sorted and has no overlaps.
     Highlighted(u64, Vec<Vec<StyledSpan>>),
-    /// Only a UI with [`Feature::Secrets`] decodes it.
     Secret(SecretQuestion),
     /// The next steps of a command. The answer is that of a picker with the question's
-    /// id. Only a UI with [`Feature::Offers`] decodes it.
+    /// id.
     Offer(ToolQuestion),
     /// Answers an [`Event::Hover`], so only a UI that has sent one receives it.
     Hover(HoverAnswer),
@@ -151,8 +150,7 @@ pub enum Event {
     },
     /// Asks a tool that provides highlighting for colours. It answers only if it has any.
     Highlight(u64, Source),
-    /// The user has inserted a completion, which made this version of the buffer. Only a daemon
-    /// with [`Feature::AcceptedCompletions`] decodes it.
+    /// The user has inserted a completion, which made this version of the buffer.
     Accepted {
         request: u64,
         index: u32,
