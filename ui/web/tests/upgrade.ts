@@ -8,7 +8,7 @@ import { TARGET } from "./harness/user.ts";
 
 const RELEASE = join(TARGET, "toolchains/apex-0.6.0");
 
-scenario("a page of 0.6.0 keeps its login and its offline edits", async (user) => {
+scenario("a page of 0.6.0 keeps its offline edits for the next link", async (user) => {
   const old = (...words: string[]) =>
     user.run("env", `APEX_WEB_ASSETS=${join(RELEASE, "web")}`, join(RELEASE, "apex"), ...words);
   const gateway = async () => {
@@ -32,6 +32,12 @@ scenario("a page of 0.6.0 keeps its login and its offline edits", async (user) =
   assert.ok(![before, undefined].includes(await gateway()));
 
   user.network.restore();
+  // Without a certificate, logins end with their gateway.
+  await tab.waitForMessage("Your login has ended");
+  const next = JSON.parse(await user.apex("web", "start", "--json", "--no-open")) as {
+    link: string;
+  };
+  await tab.page.goto(await user.network.route(next.link));
   await tab.waitForState("ended");
   await tab.page.reload();
   await tab.waitFor("unsaved spooled text");
