@@ -20,20 +20,12 @@ struct Installation {
     home: Home,
 }
 
-/// Puts a program in place as an installer does, in one step.
-fn install(home: &Home, from: &Path, to: &Path) {
-    let script = r#"mkdir -p "${2%/*}" && cp "$1" "$2.new" && mv "$2.new" "$2""#;
-    let arguments = ["-c", script, "sh", text(from), text(to)];
-    let status = home.program(Path::new("sh"), &arguments).status();
-    assert!(status.unwrap().success());
-}
-
 impl Installation {
     fn new() -> Self {
         let home = Home::new();
         let daemon = home.daemon();
         let apex = home.path().join("bin/apex");
-        install(&home, &program("apex"), &apex);
+        home.install_program(&program("apex"), &apex);
         Self {
             proxy: Proxy::upgrading(&home),
             apex,
@@ -57,7 +49,7 @@ impl Installation {
     }
 
     fn replace_program(&self) {
-        install(&self.home, &program("apex"), &self.apex);
+        self.home.install_program(&program("apex"), &self.apex);
     }
 
     fn wait_text(&self, path: &Path, expected: &str) {

@@ -9,7 +9,7 @@ use std::path::Path;
 use apex_core::ids::RequestId;
 use apex_core::protocol::request::{DaemonRequest, TypedDaemonRequest};
 use apex_core::protocol::{ClientMessage, ServerMessage};
-use apex_tests::harness::home::{Patience, text};
+use apex_tests::harness::home::{Patience, program, text};
 use apex_tests::harness::sshd::Sshd;
 use apex_tests::harness::{Ended, Home};
 use rustix::process::{Pid, Signal, kill_process};
@@ -288,4 +288,46 @@ fn the_port_stays_reserved_after_a_stop_or_a_kill_until_it_is_released() {
 
     user.0.ok(&["web", "stop", "--release"]);
     TcpListener::bind(&host).unwrap();
+}
+
+/// Makes the user's gateway one of an earlier installation, which is a copy of this one.
+fn start_outdated(user: &User) -> Link {
+    let earlier = user.0.path().join("earlier");
+    for name in ["apex", "apex-gateway"] {
+        user.0.install_program(&program(name), &earlier.join(name));
+    }
+    user.0.ok(&["new", "main"]);
+
+    let mut start = (user.0).program(&earlier.join("apex"), &["web", "start", "--json"]);
+    start.env("APEX_WEB_ASSETS", "../page");
+    Link::new(&Ended::new(start.output().unwrap()))
+}
+
+#[test]
+fn logins_pass_to_the_gateway_of_an_upgrade_but_end_with_a_stop() {
+    let user = User::new();
+    let login = start_outdated(&user).log_in();
+    let (socket, _) = login.connect();
+    let outdated = user.status()[0]["pid"].clone();
+
+    assert_eq!(user.run(&["renew"], &[]).code, Some(0));
+    assert_ne!(user.status()[0]["pid"], outdated);
+    assert_eq!(socket.close_code(), 1001);
+    login.connect().0.ping();
+
+    user.0.ok(&["web", "stop"]);
+    assert_eq!(user.start(&[]).host, login.host);
+    assert_eq!(login.refusal(), 4401);
+}
+
+#[test]
+fn an_upgrade_ends_the_logins_if_the_port_was_not_reserved_in_between() {
+    let user = User::new();
+    let login = start_outdated(&user).log_in();
+    let (_, port) = login.host.split_once(':').unwrap();
+
+    // Without its socket, the reservation ends instead of passing the port on.
+    fs::remove_file(user.0.path().join(format!("state/apex/web/port-{port}"))).unwrap();
+    user.start(&[]);
+    assert_eq!(user.status()[0]["logins"], json!([]));
 }

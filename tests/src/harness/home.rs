@@ -181,6 +181,14 @@ impl Home {
         fs::set_permissions(path, std::os::unix::fs::PermissionsExt::from_mode(0o755)).unwrap();
     }
 
+    /// Puts a copy of a program in place as an installer does, in one step.
+    pub fn install_program(&self, from: &Path, to: &Path) {
+        let script = r#"mkdir -p "${2%/*}" && cp "$1" "$2.new" && mv "$2.new" "$2""#;
+        let arguments = ["-c", script, "sh", text(from), text(to)];
+        let status = self.program(Path::new("sh"), &arguments).status();
+        assert!(status.unwrap().success());
+    }
+
     /// Variables of whoever runs the tests that would change what the programs do.
     pub const FOREIGN: [&'static str; 9] = [
         "APEX_RUNTIME_DIR",

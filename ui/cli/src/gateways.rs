@@ -10,7 +10,9 @@ use std::time::Duration;
 
 use apex_client::keep::state_dir;
 use apex_client::link::remote::Destination;
-use apex_gateway_control::{Answer, Config, Directory, PROGRAM, Reply, Request, Status, encode};
+use apex_gateway_control::{
+    Answer, Config, Directory, Logins, PROGRAM, Reply, Request, Status, encode,
+};
 use apex_sys::private;
 use apex_sys::process::Process;
 use apex_sys::socket::with_short_path;
@@ -22,6 +24,8 @@ use tokio::time::timeout;
 use crate::error::CliError;
 use crate::output::complain;
 
+/// The command of `apex` that controls gateways.
+pub(crate) const COMMAND: &str = "web";
 /// The time that a gateway has to start or to answer.
 const ANSWER_TIME: Duration = Duration::from_secs(30);
 
@@ -180,7 +184,7 @@ pub(crate) async fn renew(server: Option<&Destination>) {
     let renewing = async {
         Command::new(apex_sys::program::path()?)
             .args(server.map(|it| format!("--ssh={it}")))
-            .args(["web", "renew"])
+            .args([COMMAND, "renew"])
             .process_group(0)
             .stdin(Stdio::null())
             .stdout(Stdio::null())
@@ -210,9 +214,14 @@ pub(crate) fn is_outdated(running: &Status) -> Result<bool, CliError> {
     Ok(Process::from(running.pid).runs_other_than(&program()?))
 }
 
-/// Returns once the gateway has exited. Its port stays reserved for the next one.
-pub(crate) async fn stop(directory: &Directory) -> Result<(), CliError> {
-    ask(directory, &Request::Stop).await?;
+/// Returns the gateway's logins once it has exited. Its port stays reserved for the next one.
+pub(crate) async fn stop(directory: &Directory) -> Result<Option<Logins>, CliError> {
+    let answer = ask(directory, &Request::Stop).await?;
     let lock = File::open(directory.lock()).and_then(|file| file.lock_shared());
-    lock.map_err(CliError::System)
+    lock.map_err(CliError::System)?;
+
+    Ok(match answer {
+        Some(Answer::Stopped(logins)) => Some(logins),
+        _ => None,
+    })
 }

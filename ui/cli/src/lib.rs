@@ -296,7 +296,7 @@ fn parse(words: &[OsString]) -> Result<Arguments, clap::Error> {
             history::NAME,
             language::NAME,
             remote::NAME,
-            web::NAME,
+            gateways::COMMAND,
         ]
         .into_iter();
         names

@@ -21,8 +21,6 @@ use crate::error::CliError;
 use crate::gateways;
 use crate::output::Output;
 
-pub(super) const NAME: &str = "web";
-
 /// Serves a session to browsers.
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
@@ -155,7 +153,7 @@ async fn stop(
             stopped.push(status.target);
         }
         if let Some(port) = directory.previous_port().filter(|_| releases) {
-            directory.release(port);
+            drop(directory.reclaim(port));
         }
     }
     if json {

@@ -71,12 +71,12 @@ impl Socket {
                 }
             }
         };
-        gateway.stop();
+        let logins = gateway.stop();
         server.abort();
         server.await.ok();
         drop((self.listener, self.lock));
         if let Some(mut stream) = requester {
-            reply(&mut stream, &Ok(Answer::Done)).await;
+            reply(&mut stream, &Ok(Answer::Stopped(logins))).await;
         }
     }
 }

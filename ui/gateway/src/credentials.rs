@@ -3,14 +3,15 @@
 //! 1. A login has two secrets. Browsers send the cookie to every port of the host, where another
 //!    user may listen. Only the page's own origin can read the key, but so could a script in it.
 //! 2. Without TLS, logins end with the gateway. Once its port is free, another user can listen
-//!    there and receive both secrets from a page that reconnects.
+//!    there and receive both secrets from a page that reconnects. Only a gateway that replaces it
+//!    in an upgrade takes them over, and only if the port has been reserved in between.
 
 use std::collections::VecDeque;
 use std::io;
 use std::net::IpAddr;
 use std::path::PathBuf;
 
-use apex_gateway_control::{Config, Link, LinkOptions};
+use apex_gateway_control::{Config, Link, LinkOptions, Logins};
 use apex_sys::private;
 use serde::{Deserialize, Serialize};
 
@@ -107,6 +108,25 @@ impl Credentials {
             file: Some(path),
             ..Self::default()
         })
+    }
+
+    /// Takes over the logins of the gateway that this one replaces.
+    pub(crate) fn inherit(&mut self, logins: &Logins, warnings: &mut Vec<String>) {
+        match parse(logins.0.as_bytes()) {
+            Ok(logins) => self.logins = logins,
+            Err(error) => warnings.push(format!(
+                "cannot read the previous gateway's logins: {error}; browsers need new links"
+            )),
+        }
+    }
+
+    /// Returns the logins for the next gateway, and for the file.
+    pub(crate) fn export(&self) -> Logins {
+        let file = LoginFile {
+            version: FILE_VERSION,
+            logins: self.logins.clone(),
+        };
+        Logins(serde_json::to_string_pretty(&file).expect("logins are valid JSON"))
     }
 
     /// Creates a link to the page at `url`.
@@ -225,12 +245,8 @@ impl Credentials {
         let Some(path) = &self.file else {
             return Ok(());
         };
-        let file = LoginFile {
-            version: FILE_VERSION,
-            logins: self.logins.clone(),
-        };
-        let json = serde_json::to_vec_pretty(&file).expect("logins are valid JSON");
-        private::replace(path, &[&json, b"\n"]).map_err(|error| {
+        let Logins(json) = self.export();
+        private::replace(path, &[json.as_bytes(), b"\n"]).map_err(|error| {
             // The old file would bring revoked logins back.
             std::fs::remove_file(path).ok();
             GatewayError::file("write", path)(error)

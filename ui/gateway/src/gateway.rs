@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::net::IpAddr;
 use std::time::{SystemTime, UNIX_EPOCH};
 
-use apex_gateway_control::{Access, Config, Link, LinkOptions, Status};
+use apex_gateway_control::{Access, Config, Link, LinkOptions, Logins, Status};
 use tokio::sync::watch;
 
 use crate::assets::Assets;
@@ -139,10 +139,11 @@ impl Gateway {
         }
     }
 
-    /// Closes every socket, and forgets the links and logins without changing their file.
-    pub(crate) fn stop(&self) {
-        self.credentials.take();
+    /// Closes every socket, and gives up the links and logins without changing their file.
+    pub(crate) fn stop(&self) -> Logins {
+        let credentials = self.credentials.take();
         self.close_sockets_without_login(&Close::Stopped);
+        credentials.export()
     }
 
     /// Waits until every admission has been dropped.

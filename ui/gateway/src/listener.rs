@@ -6,7 +6,7 @@ use std::net::{self, IpAddr, Ipv4Addr, SocketAddr};
 use std::path::Path;
 use std::sync::Arc;
 
-use apex_gateway_control::{Config, Tls};
+use apex_gateway_control::{Config, Directory, Tls};
 use apex_sys::private;
 use tokio::net::TcpListener;
 use tokio_rustls::TlsAcceptor;
@@ -15,7 +15,7 @@ use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use tokio_rustls::rustls::{ServerConfig, crypto};
 
 use crate::error::GatewayError;
-use crate::reservation::Reservation;
+use crate::reservation::{Reservation, resume_listening};
 use crate::site::Site;
 
 const PEM_LEN_MAX: u64 = 1 << 20;
@@ -25,6 +25,8 @@ pub(crate) struct Listener {
     pub(crate) tcp: TcpListener,
     pub(crate) tls: Option<TlsAcceptor>,
     pub(crate) site: Site,
+    /// Whether the port has been this user's ever since the previous gateway stopped.
+    pub(crate) was_reserved: bool,
     /// Absent with a certificate, which tells the browser whose page it has.
     _reservation: Option<Reservation>,
 }
@@ -45,12 +47,13 @@ impl Listener {
             .port
             .or(config.directory.previous_port())
             .unwrap_or(0);
+        let reserved = reclaim(&config.directory, SocketAddr::new(address, port));
+        let was_reserved = reserved.is_some();
         let bind = |port: u16| {
-            config.directory.release(port);
             let wanted = SocketAddr::new(address, port);
             bind_by_number(wanted).map_err(|error| GatewayError::Bind(wanted, error))
         };
-        let tcp = match bind(port) {
+        let tcp = match reserved.map_or_else(|| bind(port), Ok) {
             Err(_) if listen.port.is_none() && port != 0 => {
                 warnings.push(format!(
                     "the previous port, {port}, is not available; pages at the old address, and \
@@ -76,8 +79,21 @@ impl Listener {
             tcp: tcp.map_err(GatewayError::System)?,
             tls,
             site,
+            was_reserved,
         })
     }
+}
+
+/// Returns the listening socket of a stopped gateway, if it has this address. One with the same
+/// port on another address is closed.
+fn reclaim(directory: &Directory, address: SocketAddr) -> Option<net::TcpListener> {
+    let socket = directory.reclaim(address.port())?;
+    if socket.local_addr().ok()? != address {
+        return None;
+    }
+
+    resume_listening(&socket).ok()?;
+    Some(socket)
 }
 
 /// A socket that stops listening keeps its port only if it has asked for that very number.

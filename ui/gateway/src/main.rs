@@ -88,7 +88,12 @@ async fn run(config: Config) -> Result<(), GatewayError> {
     let lock = lock(&config.directory)?;
     let mut warnings = Vec::new();
     let listener = Listener::bind(&config, &mut warnings)?;
-    let credentials = Credentials::open(&config, &mut warnings)?;
+    let mut credentials = Credentials::open(&config, &mut warnings)?;
+    if listener.was_reserved
+        && let Some(logins) = &config.logins
+    {
+        credentials.inherit(logins, &mut warnings);
+    }
     let control = control::Socket::bind(&config.directory, lock)?;
     let gateway = Rc::new(Gateway::new(
         config,

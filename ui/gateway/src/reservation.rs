@@ -3,7 +3,8 @@
 //! Without a certificate, a browser cannot tell apex's page from one that another user of the
 //! machine serves at the same address. That page could read the edits which the browser stores for
 //! the address, and the token of the next link. A small process therefore shares the gateway's
-//! socket, and keeps it bound until another gateway of this user asks for the port.
+//! socket, and keeps it bound until another gateway of this user asks for it. That gateway gets the
+//! socket itself, so the port is not free for a moment in between.
 
 use std::fs;
 use std::io::{self, PipeWriter};
@@ -14,12 +15,14 @@ use std::os::unix::net::UnixListener;
 use std::path::Path;
 use std::process::Command;
 
-use apex_sys::socket::with_short_path;
+use apex_sys::socket::{send_descriptors, with_short_path};
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
-use rustix::net::{Shutdown, shutdown, sockopt};
+use rustix::net::{Shutdown, listen, shutdown, sockopt};
 
 /// Makes this program the process that keeps a port. The path of its socket follows.
 pub(crate) const ARGUMENT: &str = "--reserve";
+/// The number of connections that may wait to be accepted, as in the standard library.
+const BACKLOG: i32 = 128;
 /// The interval between checks for a deleted socket, without which nobody could free the port.
 const CHECK_INTERVAL: Timespec = Timespec {
     tv_sec: 2,
@@ -67,6 +70,13 @@ fn stop_listening(port: impl AsFd) {
     shutdown(&port, Shutdown::Both).ok();
 }
 
+/// Makes a socket that has kept its port accept connections again.
+pub(crate) fn resume_listening(port: &TcpListener) -> io::Result<()> {
+    // The previous gateway's closed connections would otherwise block the port for a minute.
+    sockopt::set_socket_reuseaddr(port, true)?;
+    Ok(listen(port, BACKLOG)?)
+}
+
 /// Keeps the port until it is asked for, or the socket is deleted.
 pub(crate) fn keep(socket: &Path) -> io::Result<()> {
     rustix::process::setsid().ok();
@@ -87,9 +97,9 @@ pub(crate) fn keep(socket: &Path) -> io::Result<()> {
             is_served = false;
         }
         if is_asked {
-            // The requester goes on when its connection closes, so the port must be free by then.
-            let _request = requests.accept()?;
-            if !is_served {
+            // The requester continues when its connection closes, and must then have the only copy.
+            let (request, _) = requests.accept()?;
+            if !is_served && send_descriptors(&request, &[0], &[port.as_fd()]).is_ok() {
                 rustix::stdio::dup2_stdin(&requests)?;
                 return fs::remove_file(socket);
             }

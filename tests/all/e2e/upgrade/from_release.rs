@@ -9,7 +9,6 @@ use apex_tests::harness::pty::{HEIGHT, WIDTH};
 use apex_tests::harness::sshd::Sshd;
 use apex_tests::harness::{Ended, Home, Peer, Pty, Way, is_left_to_long};
 
-use super::install;
 use crate::e2e::term_cli::Terminal;
 use crate::e2e::{TO_END, wait_end};
 
@@ -30,7 +29,7 @@ impl User {
     fn new() -> Self {
         let user = Self { home: Home::new() };
         for name in PROGRAMS {
-            install(&user.home, &release(name), &user.path(name));
+            user.home.install_program(&release(name), &user.path(name));
         }
         user
     }
@@ -41,7 +40,7 @@ impl User {
 
     fn upgrade(&self) {
         for name in PROGRAMS {
-            install(&self.home, &program(name), &self.path(name));
+            self.home.install_program(&program(name), &self.path(name));
         }
     }
 

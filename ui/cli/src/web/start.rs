@@ -160,6 +160,7 @@ pub(super) async fn ensure_gateway(
     ensure_session(context).await?;
 
     let _lock = gateways::lock_for_start(directory)?;
+    let mut logins = None;
     if let Some(running) = gateways::status(directory).await? {
         if listen != Listen::default() && listen != running.options {
             return Err(CliError::Tool(format!(
@@ -170,7 +171,7 @@ pub(super) async fn ensure_gateway(
         if !gateways::is_outdated(&running)? {
             return Ok(());
         }
-        gateways::stop(directory).await?;
+        logins = gateways::stop(directory).await?;
         listen = running.options;
     }
     if context.route.is_remote() {
@@ -187,15 +188,16 @@ pub(super) async fn ensure_gateway(
     }
     let apex = apex_sys::program::path().map_err(CliError::System)?;
     let session = format!("--session={}", context.session);
-    let transfer = beside_daemon(context, &apex, &[&session, super::NAME, "transfer"]);
+    let transfer = beside_daemon(context, &apex, &[&session, gateways::COMMAND, "transfer"]);
     let config = Config {
         directory: directory.clone(),
         target: target::target(context),
         working_directory: place::absolute(".", &context.directory)?,
         listen,
         proxies: proxies(context, &apex),
-        preferences: vec![apex.into(), super::NAME.into(), "preferences".into()],
+        preferences: vec![apex.into(), gateways::COMMAND.into(), "preferences".into()],
         transfer,
+        logins,
     };
     for warning in gateways::launch(&config).await? {
         complain(&format!("apex: {warning}\n"));

@@ -9,12 +9,12 @@
 
 use std::ffi::OsString;
 use std::io::Read as _;
-use std::net::IpAddr;
+use std::net::{IpAddr, TcpListener};
 use std::os::unix::net::UnixStream;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use apex_sys::socket::with_short_path;
+use apex_sys::socket::{receive_descriptors, with_short_path};
 use serde::{Deserialize, Serialize};
 
 /// The name of the gateway's program.
@@ -69,12 +69,17 @@ impl Directory {
             .ok()
     }
 
-    /// Frees a port that is reserved for a stopped gateway, and waits until that is done.
-    pub fn release(&self, port: u16) {
-        if let Ok(mut stream) = with_short_path(&self.reservation(port), UnixStream::connect) {
-            stream.set_read_timeout(Some(RELEASE_TIME)).ok();
-            stream.read_to_end(&mut Vec::new()).ok();
-        }
+    /// Ends the reservation of a stopped gateway's port, and returns the socket that has kept it.
+    /// The port is free once that is dropped.
+    #[must_use]
+    pub fn reclaim(&self, port: u16) -> Option<TcpListener> {
+        let mut stream = with_short_path(&self.reservation(port), UnixStream::connect).ok()?;
+        stream.set_read_timeout(Some(RELEASE_TIME)).ok()?;
+        let [socket] = receive_descriptors(&stream, &mut [0]).ok()?;
+
+        // The other process has the socket too, until the connection closes.
+        stream.read_to_end(&mut Vec::new()).ok();
+        Some(socket.into())
     }
 
     /// Returns the file with the hashes of the logins that survive a restart.
@@ -110,7 +115,13 @@ pub struct Config {
     pub preferences: Vec<OsString>,
     /// The command that uploads and downloads files on the daemon's machine.
     pub transfer: Vec<OsString>,
+    /// The logins of the gateway that this one replaces.
+    pub logins: Option<Logins>,
 }
+
+/// The hashes of a gateway's logins, in the format of [`Directory::logins`].
+#[derive(Debug, Serialize, Deserialize)]
+pub struct Logins(pub String);
 
 /// The options of `apex web start` that cannot change while a gateway runs.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -155,7 +166,7 @@ pub enum Request {
     Status,
     /// Revokes the link or login with this id, or all of them. The answer is [`Answer::Revoked`].
     Revoke(Option<String>),
-    /// Closes every connection and exits. The answer is [`Answer::Done`].
+    /// Closes every connection and exits. The answer is [`Answer::Stopped`].
     Stop,
 }
 
@@ -187,7 +198,9 @@ pub enum Answer {
     Status(Status),
     /// The ids of the revoked links and logins.
     Revoked(Vec<String>),
-    /// The request was carried out.
+    /// The gateway has stopped. The next one can take over these logins.
+    Stopped(Logins),
+    /// Release 0.6.0 answers [`Request::Stop`] with this while it is being replaced.
     Done,
 }
 
