@@ -102,8 +102,7 @@ async fn send(
 ) -> Answer {
     let uri = std::mem::take(request.uri_mut());
     let server = Server::of(&uri).ok_or(Error::HttpRequestUriInvalid)?;
-    let route = Route::to(&server, &uri, &endpoints).await;
-    let route = route.ok_or(Error::HttpRequestDenied)?;
+    let route = Route::to(&server, &uri, &endpoints).await?;
 
     // The host is in a header. Only a proxy needs it in the request's first line too.
     let path = uri.path_and_query().cloned();

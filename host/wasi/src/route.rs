@@ -6,6 +6,7 @@ use std::sync::LazyLock;
 use hyper::Uri;
 use hyper::http::uri::Scheme;
 use hyper_util::client::proxy::matcher::{Intercept, Matcher};
+use wasmtime_wasi_http::Error;
 
 use crate::network::{Endpoint, is_domain, look_up};
 
@@ -18,6 +19,9 @@ const PRIVATE_DOMAINS: [&str; 6] = [
     ".lan",
     ".arpa",
 ];
+
+const INVALID_PROXY: &str = "https_proxy, http_proxy or all_proxy is not the address of an HTTP, \
+    HTTPS or SOCKS proxy; correct it, and restart the daemon";
 
 /// The server in a URL.
 pub(crate) struct Server {
@@ -61,18 +65,29 @@ struct Addresses {
 }
 
 impl Route {
-    /// Returns `None` if no endpoint leads to the server.
-    pub(crate) async fn to(server: &Server, uri: &Uri, endpoints: &[Endpoint]) -> Option<Self> {
-        static PROXIES: LazyLock<Matcher> =
+    /// Fails if no endpoint leads to the server.
+    pub(crate) async fn to(
+        server: &Server,
+        uri: &Uri,
+        endpoints: &[Endpoint],
+    ) -> Result<Self, Error> {
+        static PROXIES: LazyLock<Option<Matcher>> =
             LazyLock::new(|| proxies(|name| std::env::var(name).ok()));
 
-        let addresses = Addresses::of(server, endpoints).await?;
-        Self::choose(&server.host, addresses, PROXIES.intercept(uri))
+        let addresses = Addresses::of(server, endpoints).await;
+        let addresses = addresses.ok_or(Error::HttpRequestDenied)?;
+        let proxy = match &*PROXIES {
+            Some(proxies) => proxies.intercept(uri),
+            None if addresses.are_of_this_machine() => None,
+            // The user may rely on the proxy to hide this machine, so nothing goes around it.
+            None => return Err(Error::InternalError(Some(INVALID_PROXY.into()))),
+        };
+        Self::choose(&server.host, addresses, proxy).ok_or(Error::HttpRequestDenied)
     }
 
     fn choose(host: &str, addresses: Addresses, proxy: Option<Intercept>) -> Option<Self> {
+        let is_this_machine = addresses.are_of_this_machine();
         let Addresses { permitted, refused } = addresses;
-        let is_this_machine = permitted.iter().any(|address| address.ip().is_loopback());
         match proxy {
             // The proxy resolves the name again, and in many networks only it can.
             Some(proxy) if !is_this_machine => {
@@ -90,6 +105,11 @@ impl Route {
 }
 
 impl Addresses {
+    fn are_of_this_machine(&self) -> bool {
+        let mut permitted = self.permitted.iter();
+        permitted.any(|address| address.ip().is_loopback())
+    }
+
     async fn of(server: &Server, endpoints: &[Endpoint]) -> Option<Self> {
         if let Ok(ip) = server.host.parse::<IpAddr>() {
             let address = SocketAddr::new(ip, server.port);
@@ -119,8 +139,8 @@ impl Addresses {
     }
 }
 
-/// Reads the usual variables, in either case.
-fn proxies(variable: impl Fn(&str) -> Option<String>) -> Matcher {
+/// Reads the usual variables, in either case. Returns `None` if one of them is invalid.
+fn proxies(variable: impl Fn(&str) -> Option<String>) -> Option<Matcher> {
     let read = |name: &str| {
         let values = [variable(name), variable(&name.to_uppercase())];
         let mut values = values.into_iter().flatten();
@@ -131,14 +151,15 @@ fn proxies(variable: impl Fn(&str) -> Option<String>) -> Matcher {
 
     let exceptions = read("no_proxy");
     if exceptions.trim() == "*" {
-        return Matcher::builder().build_lossy();
+        return Matcher::builder().build_strict().ok();
     }
     Matcher::builder()
         .all(proxy("all_proxy"))
         .http(proxy("http_proxy"))
         .https(proxy("https_proxy"))
         .no(exceptions.replace("*.", "."))
-        .build_lossy()
+        .build_strict()
+        .ok()
 }
 
 fn looks_public(name: &str) -> bool {
@@ -148,6 +169,25 @@ fn looks_public(name: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    fn read(variables: &str) -> Option<Matcher> {
+        proxies(|name| {
+            let mut pairs = variables.split(' ');
+            pairs.find_map(|pair| Some(pair.strip_prefix(name)?.strip_prefix('=')?.into()))
+        })
+    }
+
+    #[test]
+    fn an_invalid_proxy_is_not_taken_for_none() {
+        for variables in [
+            "https_proxy=htp://p.test:1",
+            "ALL_PROXY=\"p.test:1\"",
+            "http_proxy=ftp://p.test all_proxy=p.test:1",
+        ] {
+            assert!(read(variables).is_none(), "{variables}");
+        }
+        assert!(read("https_proxy=htp://p.test:1 no_proxy=*").is_some());
+    }
 
     #[test]
     fn the_variables_are_read_as_people_write_them() {
@@ -164,10 +204,7 @@ mod tests {
             ),
             ("all_proxy=p.test:1 no_proxy=*", "192.0.2.1", false),
         ] {
-            let matcher = proxies(|name| {
-                let mut pairs = variables.split(' ');
-                pairs.find_map(|pair| Some(pair.strip_prefix(name)?.strip_prefix('=')?.into()))
-            });
+            let matcher = read(variables).unwrap();
             let uri = format!("https://{host}/").parse().unwrap();
             assert_eq!(matcher.intercept(&uri).is_some(), is_proxied, "{variables}");
         }
