@@ -313,20 +313,23 @@ impl Startup {
         if self.is_finished {
             return;
         }
+        // Keys that overtook the edits of an earlier UI would conflict with them. Those edits
+        // cannot come back while this UI is offline, and typing must work then.
+        let is_inheriting = ws.session.client.is_inheriting();
+        // The held keys must find their cursor in place, and `settle` runs after them.
+        self.inheritance.place_cursors(ws);
         let is_opening = self.ended_count < self.opened_count;
         let is_working = is_leading
             && !ws.session.is_offline()
             && (ws.session.awaits_lead()
                 || self.home.is_some()
                 || is_opening
+                || is_inheriting
                 || self.awaits_project(ws));
         if is_working || self.deadline.is_none() {
             self.deadline = Some(ws.now.after(STALL_MS));
         }
-        // Keys that overtook the edits of an earlier UI would conflict with them.
-        self.inheritance.place_cursors(ws);
-        let is_inheriting = ws.session.client.is_inheriting();
-        let is_ready = (is_leading || ws.session.is_watcher) && !is_opening && !is_inheriting;
+        let is_ready = (is_leading || ws.session.is_watcher) && !is_opening;
         self.is_finished = !is_working && (is_ready || self.deadline <= Some(ws.now));
         if self.is_finished && is_leading && self.directory.is_none() {
             self.settle_in(ws);

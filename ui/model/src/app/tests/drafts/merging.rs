@@ -247,6 +247,48 @@ fn a_spool_that_is_restored_twice_changes_the_file_once() {
 }
 
 #[test]
+fn the_first_keys_wait_for_a_spool_however_slow_the_daemon_is() {
+    let mut room = Room::new(LINES, &[0, 0]);
+    room.world.cut(1);
+    room.press(1, "old");
+    room.world.run();
+
+    let world = &mut room.world;
+    let mut opening = Opening::default();
+    opening.inherit(&Recording::decode(&world.uis[1].spool));
+    let size = Size {
+        width: 60,
+        height: 14,
+    };
+    world.add_ui_with(opening, size, Takeover::Transfer);
+    while !world.uis[2].app.ws.session.client.is_inheriting() {
+        match world.uis[2].from_daemon.pop_front() {
+            Some(message) => world.update(2, Event::Message(message)),
+            None => {
+                for message in world.sent(2) {
+                    world.tell_daemon(2, message);
+                }
+                world.report_activities(2);
+                world.uis[2].is_frozen = true;
+                world.pass(100);
+            }
+        }
+    }
+
+    world.uis[2].is_frozen = true;
+    room.press(2, "new");
+    for _ in 0..10 {
+        room.world.pass(1000);
+    }
+    assert!(!room.world.uis[2].app.router.startup.is_finished());
+
+    room.world.uis[2].is_frozen = false;
+    room.finish();
+    assert!(room.text().starts_with("oldnewone 1\n"), "{}", room.text());
+    assert_eq!(room.recovered(), None);
+}
+
+#[test]
 fn a_spool_of_version_3_is_merged() {
     let mut room = Room::new(&LINES.replace("five", "FIVE"), &[0, 0]);
     room.inherit(include_bytes!("../../../../../../tests/data/spool-3.bin"));
