@@ -205,7 +205,7 @@ impl Control {
 }
 
 pub fn release_keys(call: &Call) {
-    // It fails only for a script or an older UI, whose keys do not wait.
+    // It fails only for a script, whose keys do not wait.
     input::release_keys(call.call).ok();
 }
 

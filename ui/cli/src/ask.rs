@@ -25,12 +25,11 @@ use apex_replica::timeouts::Deadline;
 use tokio::time::timeout;
 
 use crate::error::CliError;
+use crate::incumbent::ANSWER_SECONDS;
 use crate::output::Output;
 use crate::place::Place;
 use crate::upgrade;
 
-/// How long the daemon may take to answer, in seconds.
-pub(crate) const ANSWER_SECONDS: u64 = 10;
 /// How long the rest of what was sent may take to leave, in seconds.
 const LEAVE_SECONDS: u64 = 1;
 

@@ -25,8 +25,9 @@ use apex_replica::replica::node::Node;
 use apex_replica::timeouts::Deadline;
 use tokio::time::Instant;
 
-use crate::ask::{ANSWER_SECONDS, Asker, Context, Missing, within};
+use crate::ask::{Asker, Context, Missing, within};
 use crate::error::CliError;
+use crate::incumbent::ANSWER_SECONDS;
 use crate::join::{DECIDE_SECONDS, hello};
 use crate::place::absolute;
 use apex_ui_model::fresh_window;

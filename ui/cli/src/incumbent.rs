@@ -15,8 +15,8 @@ use rustix::process::{Pid, Signal, kill_process};
 
 use crate::error::CliError;
 
-/// How long a daemon may take to answer.
-const PATIENCE: Duration = Duration::from_secs(10);
+/// How long a daemon may take to answer, in seconds.
+pub(crate) const ANSWER_SECONDS: u64 = 10;
 
 /// What becomes of the terminals when the daemon stops.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -50,7 +50,7 @@ impl Incumbent {
     /// Fails with [`LinkError::NoDaemon`] if none runs.
     pub(crate) async fn find(directory: &RuntimeDir) -> Result<Self, CliError> {
         let stream = connect_bare(directory).await?;
-        let patience = Deadline::Answer.scale_duration(PATIENCE);
+        let patience = Deadline::Answer.scale_duration(Duration::from_secs(ANSWER_SECONDS));
         let blocking = stream.into_std().and_then(|stream| {
             stream.set_nonblocking(false)?;
             stream.set_read_timeout(Some(patience))?;

@@ -6,8 +6,9 @@ use apex_replica::model::entry::{AttachmentKind, MetaOp};
 use apex_replica::model::role::Role;
 use apex_replica::protocol::{ClientMessage, Hello, ServerMessage, Takeover};
 
-use crate::ask::{ANSWER_SECONDS, Asker, Context, Missing, within};
+use crate::ask::{Asker, Context, Missing, within};
 use crate::error::CliError;
+use crate::incumbent::ANSWER_SECONDS;
 
 /// How long a leader and the daemon may take to decide and to write a file, in seconds.
 pub(crate) const DECIDE_SECONDS: u64 = 30;

@@ -10,8 +10,9 @@ use apex_replica::replica::client::{Client, ClientEvent};
 use apex_replica::stored::decode_entry;
 use serde::Serialize;
 
-use crate::ask::{ANSWER_SECONDS, Asker, Context, Missing, within};
+use crate::ask::{Asker, Context, Missing, within};
 use crate::error::CliError;
+use crate::incumbent::ANSWER_SECONDS;
 use crate::join::hello;
 use crate::output::{Output, complain};
 

@@ -1,4 +1,4 @@
-//! What the daemon replies to a request: an answer, or an error.
+//! The daemon's replies to requests: answers and errors.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -10,12 +10,11 @@ use crate::ids::{AttachmentId, BufferId, ProcessId, Seq, SessionId, Shard, Versi
 use crate::model::entry::{AttachmentKind, ChainHash};
 use crate::model::registry::{Registry, RegistryEntry};
 
-/// What one party computed of one shard.
+/// One attachment's hashes of one shard.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ShardHash {
-    /// Which shard.
     pub shard: Shard,
-    /// Its last entry applied.
+    /// The last entry that was applied.
     pub seq: Seq,
     /// The chain hash there.
     pub chain: ChainHash,
@@ -26,13 +25,11 @@ pub struct ShardHash {
 /// A session, as listed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SessionInfo {
-    /// Its identity.
     pub id: SessionId,
-    /// Its label.
     pub label: String,
-    /// Who is attached: id, kind, name, and whether it leads the layout.
+    /// Each attachment's id, kind and name, and whether it leads the layout.
     pub attachments: Vec<(AttachmentId, AttachmentKind, String, bool)>,
-    /// How many windows.
+    /// The number of windows.
     pub windows: u64,
     /// Names of the buffers that differ from their files.
     pub modified: Vec<String>,
@@ -41,17 +38,13 @@ pub struct SessionInfo {
 /// A buffer, as listed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BufferInfo {
-    /// Its id.
     pub id: BufferId,
-    /// Its name.
     pub name: String,
-    /// Its version.
     pub version: Version,
-    /// Code points.
+    /// The length in code points.
     pub len: u64,
     /// Whether it differs from its file.
     pub is_modified: bool,
-    /// Who leads it.
     pub leader: AttachmentId,
 }
 
@@ -62,7 +55,7 @@ pub struct SessionSummary {
     pub buffers: Vec<BufferInfo>,
 }
 
-/// What one attachment has computed of a session.
+/// One attachment's hashes of a session.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Hashes {
     pub of: AttachmentId,
@@ -85,12 +78,11 @@ pub struct Entries {
 /// An answer as it travels. [`super::typed`] turns it into the type that its request names.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Answer {
-    /// It was done.
+    /// The request has succeeded, and has no result.
     Done,
     Session(SessionSummary),
     /// A piece of bytes; more follow under the same request until `is_last`.
     Piece {
-        /// The bytes.
         bytes: Bytes,
         /// Whether nothing follows.
         is_last: bool,
@@ -101,16 +93,15 @@ pub enum Answer {
     Lines(Vec<String>),
     /// A file's buffer.
     Opened {
-        /// The buffer.
         buffer: BufferId,
         /// Whether the file does not exist yet.
         is_new: bool,
     },
-    /// A process began.
+    /// A process has started.
     Started(ProcessId),
     /// A piece of a text; more follow under the same request.
     Text(String),
-    /// A process ended, with its exit code or 128 plus the signal.
+    /// A process has exited, with its exit code or 128 plus the signal.
     Exited(i32),
     /// The registry; its entries follow under the same request.
     Registry(Registry),
@@ -118,10 +109,10 @@ pub enum Answer {
     Registered(RegistryEntry),
 }
 
-/// What went wrong, as a code that programs act on.
+/// The kind of an error, which programs can act on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ErrorCode {
-    /// Bytes that are no message, or a message out of place.
+    /// The bytes are not a message, or the message is not valid at this point.
     Protocol,
     /// The append names a fence that is not the current one.
     Fenced,
@@ -133,7 +124,7 @@ pub enum ErrorCode {
     NotLeader,
     /// No such session, shard, buffer, tool or file.
     NotFound,
-    /// It exists already.
+    /// The name is already in use.
     Exists,
     /// The file changed on disk since it was read or written.
     ChangedOnDisk,
@@ -141,7 +132,7 @@ pub enum ErrorCode {
     System,
     /// A limit was reached.
     Limit,
-    /// Not allowed.
+    /// The sender lacks the permission.
     Denied,
     /// The same request may succeed later.
     Retry,
@@ -152,13 +143,12 @@ pub enum ErrorCode {
     Stopped,
 }
 
-/// An error for the peer: what is wrong and what to do.
+/// An error that is sent to the peer.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 #[error("{message}")]
 pub struct ErrorMessage {
-    /// What a program acts on.
     pub code: ErrorCode,
-    /// What a person reads.
+    /// The text for the user, which says what failed and what to do.
     pub message: String,
 }
 
@@ -178,7 +168,6 @@ impl ErrorMessage {
         )
     }
 
-    /// Returns an error with these words.
     pub fn new(code: ErrorCode, message: impl Into<String>) -> Self {
         Self {
             code,

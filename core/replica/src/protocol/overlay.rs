@@ -65,8 +65,7 @@ pub enum Update {
     /// Answers the [`Event::Highlight`] with this id. Each list is sorted and has no overlaps.
     Highlighted(u64, Vec<Vec<StyledSpan>>),
     Secret(SecretQuestion),
-    /// The next steps of a command. The answer is that of a picker with the question's
-    /// id.
+    /// The next steps of a command. It is answered like a picker that has the question's id.
     Offer(ToolQuestion),
     /// Answers an [`Event::Hover`], so only a UI that has sent one receives it.
     Hover(HoverAnswer),

@@ -262,17 +262,15 @@ pub fn is_bundled(meta: &Meta, tool: &str) -> bool {
     records::BUNDLED_TOOL.at(tool).get(meta).is_some()
 }
 
-/// Returns whether a tool does one of the editor's standard jobs. An older daemon publishes no
-/// roles, and says only which tools are bundled.
+/// Returns whether a tool does one of the editor's standard jobs.
 #[must_use]
 pub fn is_standard(meta: &Meta, tool: &str) -> bool {
     is_bundled(meta, tool) || has_roles(meta, tool)
 }
 
-/// Returns where a tool runs at all. An older daemon says so only while the tool does.
+/// Returns where a tool runs at all.
 fn coverage_of<'a>(meta: &'a Meta, tool: &str) -> Coverage<'a> {
-    let declared = records::DECLARED_LANGUAGES.at(tool).get(meta);
-    let languages = declared.or_else(|| records::TOOL_LANGUAGES.at(tool).get(meta));
+    let languages = records::DECLARED_LANGUAGES.at(tool).get(meta);
     Coverage {
         languages: languages.unwrap_or_default(),
         ..Coverage::default()

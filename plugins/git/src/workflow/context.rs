@@ -367,7 +367,7 @@ impl Context<'_> {
     }
 
     fn release_keys(self) {
-        // It fails only for a script, and for an older UI, which cannot release them.
+        // It fails only for a script, whose keys do not wait.
         input::release_keys(self.call.call).ok();
     }
 

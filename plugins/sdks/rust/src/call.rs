@@ -88,7 +88,7 @@ impl Call {
 
     /// Lets the user go on typing while the command continues. Until then, their keys wait for it.
     pub fn release_keys(&self) {
-        // It fails only for a script, and for an older UI, which cannot release them.
+        // It fails only for a script, whose keys do not wait.
         input::release_keys(self.call).ok();
     }
 

@@ -117,8 +117,8 @@ pub(super) fn absent_tool<'a>(state: &'a State, name: &str, view: ViewId) -> Opt
     })
 }
 
-/// Guesses the tool of a command that nobody offers, from keys and from the bundled tools. An
-/// older daemon gives no more to go by.
+/// Guesses the tool of a command that nobody offers, from keys and from the bundled tools, which
+/// may be missing or still being built.
 fn presumed_tool<'a>(state: &'a State, name: &str) -> Option<&'a str> {
     if !is_capitalized(name) || exec::find(name).is_some() || state.meta().tool_of(name).is_some() {
         return None;
