@@ -15,7 +15,7 @@ use std::os::unix::net::UnixListener;
 use std::path::Path;
 use std::process::Command;
 
-use apex_sys::socket::{send_descriptors, with_short_path};
+use apex_sys::socket::{is_listening, send_descriptors, with_short_path};
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
 use rustix::net::{Shutdown, listen, shutdown, sockopt};
 
@@ -67,7 +67,10 @@ impl Drop for Reservation {
 /// stop listening, the port is kept all the same.
 fn stop_listening(port: impl AsFd) {
     sockopt::set_socket_reuseaddr(&port, false).ok();
-    shutdown(&port, Shutdown::Both).ok();
+    // After a second shutdown, Linux would close every connection that the next gateway accepts.
+    if is_listening(&port) {
+        shutdown(&port, Shutdown::Both).ok();
+    }
 }
 
 /// Makes a socket that has kept its port accept connections again.
