@@ -206,7 +206,13 @@ fn beyond_the_deadlines_keys_land_in_their_place_or_are_refused_and_nothing_runs
 
 #[test]
 fn keys_are_refused_after_a_pipe_that_has_met_a_conflict() {
-    assert!(check_stalls(40));
+    let script = "<Home><Shift-Down><Shift-Down><F8>|sort<Enter><Ctrl-S><End>一";
+    let is_conflict = |error: &String| error.contains("changed while the command ran");
+    let meets_conflict = |seed| {
+        let causes = causes_of_refusal(script, false, Dice(seed));
+        causes.iter().any(is_conflict)
+    };
+    assert!((0..200).any(meets_conflict));
 }
 
 #[test]
@@ -220,13 +226,19 @@ fn check_stalls(seed: u64) -> bool {
     let mut dice = Dice(seed);
     let has_vim_keys = seed % 3 == 2;
     let script = script(&mut dice, if has_vim_keys { VIM } else { &phrases });
-    let expected = play(&mut session(has_vim_keys), &script, &[0]);
+    !causes_of_refusal(&script, has_vim_keys, dice).is_empty()
+}
+
+/// Plays a script under stalls, and checks the outcome. Returns the errors if it has changed.
+fn causes_of_refusal(script: &str, has_vim_keys: bool, dice: Dice) -> Vec<String> {
+    let stalls = dice.0;
+    let expected = play(&mut session(has_vim_keys), script, &[0]);
     let mut network = session(has_vim_keys);
     network.disturb(Delays::Stalls, dice);
-    let actual = play(&mut network, &script, &[0]);
+    let actual = play(&mut network, script, &[0]);
     network.errors.extend(network.world.text_of("/t/+Errors"));
     let case = format!(
-        "seed {seed}: {script}\n{:?}\n{actual:?}\n{expected:?}",
+        "dice {stalls}: {script}\n{:?}\n{actual:?}\n{expected:?}",
         network.errors
     );
     assert!(!case.contains("changed on disk"), "{case}");
@@ -239,7 +251,7 @@ fn check_stalls(seed: u64) -> bool {
         .any(|it| it.contains("in the background") || it.contains("keys are off"))
     {
         assert!(
-            texts_after_each_key(&script, has_vim_keys).contains(&edited(&actual.texts)),
+            texts_after_each_key(script, has_vim_keys).contains(&edited(&actual.texts)),
             "{case}"
         );
     }
@@ -261,7 +273,11 @@ fn check_stalls(seed: u64) -> bool {
         is_among(&actual.tool_commands, &expected.tool_commands),
         "{case}"
     );
-    is_refused
+    if is_refused {
+        Vec::from_iter(network.errors)
+    } else {
+        Vec::new()
+    }
 }
 
 /// Returns the texts of the files, whether or not they are open.

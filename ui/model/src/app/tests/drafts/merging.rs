@@ -283,7 +283,8 @@ fn the_first_keys_wait_for_a_spool_however_slow_the_daemon_is() {
     assert!(!room.world.uis[2].app.router.startup.is_finished());
 
     room.world.uis[2].is_frozen = false;
-    room.finish();
+    room.world.run();
+    room.world.pass(1000);
     assert!(room.text().starts_with("oldnewone 1\n"), "{}", room.text());
     assert_eq!(room.recovered(), None);
 }
