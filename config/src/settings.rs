@@ -28,6 +28,8 @@ pub const RULERS: &str = "rulers";
 pub const RULER_COUNT_MAX: usize = 8;
 /// The key of the setting that is read before a session is chosen, and so only from the file.
 pub const PER_PROJECT: &str = "session.per-project";
+/// The key of the setting that says when the tools of an unused project stop.
+pub const IDLE_SECONDS: &str = "session.idle-seconds";
 /// Describes the default of a setting that has no value by default.
 pub const UNSET: &str = "unset";
 
@@ -301,9 +303,12 @@ pub const SETTINGS: &[Setting] = &[
     Setting::new("build.command", UNSET)
         .per(Reach::Project)
         .help("Command for `Build` in a project that has not been given one."),
-    Setting::new(PER_PROJECT, "off")
-        .help("`on` in settings.toml makes `--project` the default.")
+    Setting::new(PER_PROJECT, "on")
+        .help("`off` in settings.toml keeps all projects in the session `main`.")
         .switch(),
+    Setting::new(IDLE_SECONDS, "300")
+        .help("How long a project is unused before its tools stop. With 0, they never do.")
+        .checked(check_seconds),
     Setting::new("regexp.syntax", UNSET)
         .help("`sam` limits regular expressions to the sam editor's syntax."),
     Setting::new(PATTERNS_SETTING, UNSET)
@@ -443,7 +448,9 @@ pub fn refusal_for_project(key: &str, is_trusted: bool) -> Option<String> {
     }
 }
 
-fn find(key: &str) -> Option<&'static Setting> {
+/// Returns the setting with a key.
+#[must_use]
+pub fn find(key: &str) -> Option<&'static Setting> {
     SETTINGS.iter().find(|setting| setting.key == key)
 }
 
@@ -469,6 +476,11 @@ pub fn value_warning(key: &str, value: &str) -> Option<String> {
 fn check_width(value: &str) -> Option<String> {
     let is_valid = value.parse::<usize>().is_ok_and(|width| width > 0);
     (!is_valid).then(|| format!("invalid width {value:?}; use a number of columns"))
+}
+
+fn check_seconds(value: &str) -> Option<String> {
+    let message = || format!("invalid time {value:?}; use a number of seconds");
+    value.parse::<u32>().is_err().then(message)
 }
 
 fn check_unit(value: &str) -> Option<String> {

@@ -23,6 +23,7 @@ mod offline;
 pub(super) mod private;
 mod programs;
 mod project_settings;
+mod projects;
 mod put;
 mod put_result;
 mod released;

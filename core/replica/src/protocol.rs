@@ -17,6 +17,7 @@ pub mod history;
 pub mod overlay;
 pub mod payload;
 pub mod presence;
+pub mod projects;
 pub mod request;
 pub mod sender;
 pub mod shell;
@@ -38,7 +39,7 @@ pub(crate) mod schema;
 
 pub use self::answer::{
     Answer, BufferInfo, Entries, ErrorCode, ErrorMessage, Hashes, SessionInfo, SessionSummary,
-    ShardHash,
+    ShardHash, WindowInfo,
 };
 pub use self::argument::{Pipe, PipeInput, PipeOutput, Run, SessionName, ToolOrder};
 pub use self::figures::{

@@ -159,6 +159,11 @@ impl Paths {
         self.state_dir.join("sessions")
     }
 
+    /// Returns the file that says which session each project has.
+    pub(crate) fn projects(&self) -> PathBuf {
+        self.state_dir.join("projects.json")
+    }
+
     /// Returns where commands find filters, after the user's `$PATH`.
     #[must_use]
     pub fn filters(&self) -> PathBuf {

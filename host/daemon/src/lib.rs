@@ -25,6 +25,10 @@ pub mod project;
 
 mod locate;
 
+mod choice;
+
+mod separation;
+
 pub mod caller;
 
 pub mod environment;

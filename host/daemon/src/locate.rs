@@ -34,7 +34,7 @@ pub(crate) fn project(directory: &str) -> Project {
 }
 
 /// Returns the project root of a path, spelled with the same symbolic links if possible.
-fn root(path: &Path) -> PathBuf {
+pub(crate) fn root(path: &Path) -> PathBuf {
     let directory = path.ancestors().find(|path| path.is_dir()).unwrap_or(path);
     let canonical = project::resolve(directory);
     let root = project::root(&canonical).unwrap_or(&canonical);
@@ -44,8 +44,8 @@ fn root(path: &Path) -> PathBuf {
     spelled.unwrap_or(root).to_owned()
 }
 
-/// The hash tells projects with the same name apart.
-fn session_name(root: &Path) -> String {
+/// Returns the label of a project's session. The hash tells projects with the same name apart.
+pub(crate) fn session_name(root: &Path) -> String {
     let name = root
         .file_name()
         .map_or("root".into(), |name| name.to_string_lossy());

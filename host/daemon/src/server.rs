@@ -16,6 +16,8 @@ pub mod connection;
 
 mod sessions;
 
+mod neighbours;
+
 mod import;
 
 pub mod daemon;

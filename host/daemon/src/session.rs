@@ -18,8 +18,11 @@ mod rescue;
 mod services;
 mod settings;
 
+mod assignment;
+mod occupancy;
 mod project_settings;
 mod setup;
+mod stopping;
 mod viewers;
 mod waiters;
 
@@ -29,6 +32,7 @@ use std::path::PathBuf;
 use apex_replica::ids::{ConnectionId, Millis, Secret};
 use apex_replica::log::SharedRecord;
 use apex_replica::model::entry::MetaOp;
+use apex_replica::model::proposal;
 use apex_replica::model::records::PathDigest;
 use apex_replica::model::role::Role;
 use apex_replica::protocol::event::Topic;
@@ -48,9 +52,10 @@ use tokio::sync::{mpsc, oneshot};
 use tokio::task::{JoinHandle, yield_now};
 use tokio::time::Instant;
 
+use self::assignment::Assignment;
 use self::callers::Callers;
 pub(crate) use self::config::{Config, Origin};
-use self::context::Context;
+use self::context::{Context, Then};
 use self::launches::Prepared;
 use self::project_settings::ProjectSettings;
 use self::services::Launcher;
@@ -60,7 +65,7 @@ use self::services::files::{self, Files};
 use self::services::journal::{Change, Journal, Urgency};
 use self::services::presence::Presence;
 use self::services::processes::{self, Processes};
-use self::services::terminals::{self, StopCause, Terminals};
+use self::services::terminals::{self, Terminals};
 use self::services::tools::{self, Tools};
 use self::services::versions::{self, Versions};
 use self::settings::Settings;
@@ -106,6 +111,8 @@ pub(crate) struct Failure {
 struct Session {
     ctx: Context,
     config: Config,
+    assignment: Assignment,
+    occupancy: occupancy::Reporter,
     settings: Settings,
     projects: ProjectSettings,
     files: Files,
@@ -190,6 +197,8 @@ impl Session {
             ),
             versions,
             events: events.map(|event| event),
+            assignment: Assignment::new(config.is_assigned),
+            occupancy: occupancy::Reporter::default(),
             settings: Settings::new(config.settings_path.clone()),
             projects: ProjectSettings::new(daemon.trust.clone(), events.map(Event::Project)),
             presence,
@@ -287,7 +296,10 @@ impl Session {
         if let Some(change) = self.journal.start(ctx) {
             self.journal_changed(change);
         }
-        self.tools.announce();
+        self.occupancy.report(&self.ctx, &self.config.daemon);
+        if !self.config.defers_tools {
+            self.tools.resume();
+        }
     }
 
     fn next_deadline(&self) -> Option<Millis> {
@@ -298,6 +310,7 @@ impl Session {
             self.commands.next_deadline(self.ctx.now()),
             self.presence.next_deadline(),
             self.journal.next_deadline(),
+            self.assignment.next_deadline(),
         ];
         deadlines.into_iter().flatten().min()
     }
@@ -323,6 +336,9 @@ impl Session {
             self.handle(event)?;
         }
         self.carry_out();
+        while let Some((connection, hello)) = self.assignment.release() {
+            self.message(connection, hello);
+        }
         Ok(count)
     }
 
@@ -423,6 +439,7 @@ impl Session {
                 ctx.authority.disconnect(now, connection, &mut ctx.out);
                 ctx.clients.remove(connection);
                 self.ctx.environments.detach(connection);
+                self.occupancy.report(&self.ctx, &self.config.daemon);
                 self.unsubscribe(connection);
             }
             Input::Follow(number) => {
@@ -441,6 +458,14 @@ impl Session {
             Input::Rename(label) => {
                 ctx.append_meta(MetaOp::Label(label));
                 ctx.settle();
+            }
+            Input::Assign(roots) => self.assignment.assign(ctx, &roots),
+            Input::Checkpoint(reply) => drop(reply.send(Box::new(ctx.authority.checkpoint()))),
+            Input::Surrender(windows) => {
+                for (window, version) in windows {
+                    let change = proposal::Change::Surrender(window, version);
+                    ctx.propose_then(vec![change], Then::Log("closing a window that has moved"));
+                }
             }
             Input::Stop(stop) => return Err(stop),
         }
@@ -463,7 +488,12 @@ impl Session {
                 let reply = Reply::new(connection, peer.clone(), id);
                 self.admit(reply, request);
             }
-            message => self.replicate(connection, message),
+            message if self.is_local(connection) => self.replicate(connection, message),
+            message => {
+                if let Some(message) = self.assignment.admit(connection, message) {
+                    self.replicate(connection, message);
+                }
+            }
         }
         let mut outputs = self.ctx.out.iter().skip(before);
         if !is_batched || outputs.any(batching::is_barrier) {
@@ -487,10 +517,14 @@ impl Session {
                 self.carry_out();
             }
         }
+        let is_hello = matches!(message, ClientMessage::Hello(_));
         let ctx = &mut self.ctx;
         self.callers.attribute(ctx, &self.terminals, connection);
         ctx.authority
             .replicate(now, (connection, secret), message, &mut ctx.out);
+        if is_hello {
+            self.occupancy.report(ctx, &self.config.daemon);
+        }
     }
 
     fn send_stakes(&self, reply: oneshot::Sender<Stakes>) {
@@ -620,6 +654,11 @@ impl Session {
                 let daemon = self.config.daemon.clone();
                 tasks::spawn(async move { daemon.send(daemon::Input::Subscribe(reply)).await });
             }
+            Request::Subscribe(Topic::OtherSessions) => {
+                let daemon = self.config.daemon.clone();
+                let input = daemon::Input::SubscribeToOthers(ctx.authority.session(), reply);
+                tasks::spawn(async move { daemon.send(input).await });
+            }
             Request::Daemon(request) => {
                 let daemon = self.config.daemon.clone();
                 tasks::spawn(async move { daemon.request(reply, request).await });
@@ -659,6 +698,7 @@ impl Session {
         let ctx = &mut self.ctx;
         let answer = match what {
             Inspection::Summary => Ok(ctx.authority.summary()),
+            Inspection::Windows => TypedInspection::windows().encode(&ctx.authority.windows()),
             Inspection::Entries(shard, from) => ctx.authority.entries(shard, from),
             Inspection::Excerpt(rows) => {
                 let excerpt = ctx.state().to_excerpt(rows).map(Into::into);
@@ -762,6 +802,17 @@ impl Session {
                 .advance_feeds(ctx.clock.now(), &mut ctx.authority, &mut ctx.out);
         self.deliver();
         self.has_sent |= self.presence.send(&self.ctx);
+        let is_in_use = self.is_in_use();
+        self.assignment
+            .advance(&self.ctx, &mut self.tools, is_in_use);
+    }
+
+    /// A shell does not count, because it needs no tool.
+    fn is_in_use(&self) -> bool {
+        self.ctx.clients.has_socket()
+            || !self.viewers.is_empty()
+            || self.processes.count() > 0
+            || self.terminals.has_tool_program()
     }
 
     /// Must precede a snapshot for the tool host, which would otherwise get some entries twice.
@@ -816,6 +867,7 @@ impl Session {
             }
             Output::Close(connection) => {
                 ctx.clients.close(connection);
+                self.occupancy.report(ctx, &self.config.daemon);
                 self.unsubscribe(connection);
             }
         }
@@ -827,77 +879,12 @@ impl Session {
             self.ctx.clients.publish(state, except, &records) || self.tools.is_followed();
         self.has_sent |= self.viewers.publish(&self.ctx, &self.tools, &records);
         self.presence.published(&self.ctx, &records);
+        self.occupancy
+            .published(&self.ctx, &self.config.daemon, &records);
         self.settings.published(&records);
         self.projects.published(&records);
         self.files.published(&self.ctx, &records);
         self.tools.published(&self.ctx, records);
-    }
-
-    /// Stops the services in the order that loses nothing: terminals, saves, then the journal.
-    async fn stop(
-        mut self,
-        stop: Stop,
-        panic: Option<String>,
-        mut queue: Queue,
-    ) -> Option<Failure> {
-        let (ctx, mut reason) = (&mut self.ctx, stop.reason);
-        let cause = match (&panic, stop.is_deleted) {
-            (Some(_), _) => StopCause::Panic,
-            (None, true) => StopCause::Deleted,
-            (None, false) => StopCause::DaemonExit,
-        };
-        let select = |event| match event {
-            Event::Terminals(event) => Some(event),
-            _ => None,
-        };
-        self.terminals.stop(ctx, cause, &mut queue, select).await;
-        rescue::log_unsaved_private(ctx.state());
-        if panic.is_none() {
-            self.files.flush_saves(ctx);
-        }
-        self.processes.kill_all();
-        self.journal.flush(ctx);
-        self.versions.stop(stop.is_deleted).await;
-        let rescued = if stop.is_deleted {
-            self.journal.delete(ctx).await;
-            None
-        } else if self.journal.close(ctx, panic.is_none()).await {
-            None
-        } else {
-            Some(rescue::save(ctx.state(), &self.config.rescue_dirs).await)
-        };
-        if panic.is_some() {
-            reason.message += &format!("; {}", rescue::whereabouts(rescued.as_deref()));
-        }
-        ctx.clients.close_all(None, &reason);
-        self.viewers.close_all(&reason);
-        // Any sooner, a client that is typing would find the session gone, and not learn why.
-        close_queue(queue, &reason);
-        self.tools.close();
-        allocator::release_soon();
-        let rescued = rescued.unwrap_or_default();
-        drop(stop.stopped.send(rescued.clone()));
-        panic.map(|_| Failure { rescued })
-    }
-}
-
-/// Closes a session's queue, and refuses the connections and requests that still wait in it.
-fn close_queue(mut queue: Queue, reason: &ErrorMessage) {
-    queue.close();
-    while let Ok(event) = queue.try_recv() {
-        let Event::Input(queued) = event else {
-            continue;
-        };
-        match queued.input {
-            Input::Connect(_, peer) => peer.close(reason.clone()),
-            Input::Viewer(reply, _) => {
-                if let Some(peer) = reply.peer() {
-                    peer.close(reason.clone());
-                }
-            }
-            Input::Request(reply, _) => reply.send(Err(reason.clone())),
-            _ => {}
-        }
     }
 }
 
@@ -946,6 +933,7 @@ const fn needs_journal(input: &Input) -> bool {
         | Input::Disconnect(_)
         | Input::FileMoved(_)
         | Input::ReloadSettings
+        | Input::Surrender(_)
         | Input::VerifyJournal(_) => true,
         Input::Follow(_)
         | Input::Viewer(..)
@@ -953,6 +941,8 @@ const fn needs_journal(input: &Input) -> bool {
         | Input::Status(_)
         | Input::Stakes(_)
         | Input::Rename(_)
+        | Input::Assign(_)
+        | Input::Checkpoint(_)
         | Input::Stop(_) => false,
     }
 }

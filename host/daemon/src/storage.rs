@@ -6,4 +6,8 @@ pub mod files;
 
 pub mod journal;
 
+pub(crate) mod projects;
+
 pub(crate) mod receipts;
+
+pub(crate) mod summary;

@@ -213,6 +213,7 @@ fn project_code_runs_only_after_the_user_answers_the_question() {
 #[test]
 fn trust_does_not_extend_to_nested_or_linked_projects_and_a_denial_ends_the_questions() {
     let mut fixture = Fixture::new("fmt");
+    fixture.home.share_one_session();
     fixture.script("bin/prettier", UPPERCASE);
     fixture.script("bin/rustfmt", UPPERCASE);
     fixture.write("p/clone/.git/HEAD", "");

@@ -140,6 +140,11 @@ impl Home {
         self.write_settings("layout = 'columns'");
     }
 
+    /// Opens every project in `main`.
+    pub fn share_one_session(&self) {
+        self.write_settings("session.per-project = 'off'");
+    }
+
     fn write_settings(&self, text: &str) {
         let directory = self.path.join("config/apex");
         fs::create_dir_all(&directory).unwrap();

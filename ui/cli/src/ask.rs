@@ -15,11 +15,12 @@ use apex_commands::exec::path::expand_home;
 use apex_replica::ids::RequestId;
 use apex_replica::model::registry::RegistryOp;
 use apex_replica::protocol::event::Topic;
+use apex_replica::protocol::projects::ChosenSession;
 use apex_replica::protocol::request::{DaemonRequest, Inspection, Request};
 use apex_replica::protocol::typed::{Payload, Typed};
 use apex_replica::protocol::{
     Answer, Asking, BufferInfo, ClientMessage, DaemonStatus, ErrorCode, ServerMessage, SessionInfo,
-    SessionName,
+    SessionName, WindowInfo,
 };
 use apex_replica::timeouts::Deadline;
 use tokio::time::timeout;
@@ -42,6 +43,8 @@ pub struct Context {
     pub session: String,
     /// Where relative names start, on the daemon's machine.
     pub directory: PathBuf,
+    /// The daemon's answer, if the user has left it the choice of the session.
+    pub chosen: Option<ChosenSession>,
     /// A connection that was needed to know all this, for who connects first.
     pub first: Rc<RefCell<Option<Asker>>>,
 }
@@ -54,8 +57,30 @@ impl Context {
             route,
             session,
             directory,
+            chosen: None,
             first: Rc::default(),
         }
+    }
+
+    /// Returns the context for another session of the same daemon.
+    pub(crate) fn in_session(&self, label: &str) -> Self {
+        Self {
+            session: label.into(),
+            chosen: None,
+            ..self.clone()
+        }
+    }
+
+    /// Returns the sessions of the other projects, unless the user has named a session.
+    pub(crate) fn other_sessions(&self) -> impl Iterator<Item = Self> {
+        let labels = self.chosen.iter().flat_map(|chosen| &chosen.others);
+        labels.map(|label| self.in_session(label))
+    }
+
+    /// Returns the directory in which a UI works, and which a new session lists.
+    pub(crate) fn start_directory(&self) -> Result<String, CliError> {
+        let chosen = self.chosen.as_ref().map(|chosen| chosen.directory.as_str());
+        crate::place::absolute(chosen.unwrap_or("."), &self.directory)
     }
 
     /// Returns what a command knows that runs elsewhere. Names begin where a login there does.
@@ -340,6 +365,27 @@ impl Asker {
         let what = "the buffer list request";
         let summary = self.inspect(what, context.session_name(), Inspection::summary());
         Ok(summary.await?.buffers)
+    }
+
+    /// Returns the windows of the context's session.
+    pub(crate) async fn windows(&mut self, context: &Context) -> Result<Vec<WindowInfo>, CliError> {
+        let what = "the window list request";
+        self.inspect(what, context.session_name(), Inspection::windows())
+            .await
+    }
+
+    /// Returns the sessions that a list covers: that of the context if it exists, and those of the
+    /// other projects.
+    pub(crate) async fn listed_sessions(
+        &mut self,
+        context: &Context,
+    ) -> Result<Vec<Context>, CliError> {
+        let others = Vec::from_iter(context.other_sessions());
+        match self.check_session(context).await {
+            Ok(()) => Ok([vec![context.clone()], others].concat()),
+            Err(CliError::NoSession { .. }) if !others.is_empty() => Ok(others),
+            Err(error) => Err(error),
+        }
     }
 
     /// Copies the bytes that answer a query to an output; every piece has its own time limit.

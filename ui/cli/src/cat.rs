@@ -10,7 +10,7 @@ use apex_replica::protocol::request::Inspection;
 pub(super) struct Arguments {
     /// The buffer's id or name (an absolute path, or relative to the working directory).
     #[arg(value_parser = super::place::name_parser())]
-    buffer: String,
+    pub(super) buffer: String,
 }
 
 /// Runs the command.
@@ -23,7 +23,7 @@ pub(super) async fn run(
     output: &mut Output,
 ) -> Result<(), CliError> {
     let mut asker = Asker::connect(context, Missing::Fail).await?;
-    let buffer = super::lookup::buffer(&mut asker, context, &arguments.buffer).await?;
+    let (context, buffer) = &super::lookup::buffer(&mut asker, context, &arguments.buffer).await?;
     let query = Inspection::Text(buffer.id.to_string());
     asker
         .copy("the buffer contents request", context, query, output)

@@ -38,10 +38,7 @@ pub(super) async fn run(
     arguments: &Arguments,
     output: &mut Output,
 ) -> Result<(), CliError> {
-    let context = Context {
-        session: arguments.name.clone(),
-        ..context.clone()
-    };
+    let context = context.in_session(&arguments.name);
     let mut asker = Asker::connect(&context, Missing::Fail).await?;
     asker.check_session(&context).await?;
     let path = match &arguments.file {

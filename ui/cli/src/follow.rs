@@ -29,7 +29,6 @@ use crate::ask::{Asker, Context, Missing, within};
 use crate::error::CliError;
 use crate::incumbent::ANSWER_SECONDS;
 use crate::join::{DECIDE_SECONDS, hello};
-use crate::place::absolute;
 use apex_ui_model::fresh_window;
 
 /// How often a proposal is sent again whose leader was changing.
@@ -399,7 +398,7 @@ impl Following {
     /// # Errors
     /// As [`Self::propose`].
     pub(crate) async fn begin_in(&mut self, context: &Context) -> Result<(), CliError> {
-        let directory = absolute(".", &context.directory)?;
+        let directory = context.start_directory()?;
         let Some(first) = fresh_window(self.node(), &directory) else {
             return Ok(());
         };

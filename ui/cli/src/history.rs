@@ -22,6 +22,7 @@ use crate::error::CliError;
 use crate::follow::Following;
 use crate::output::{Output, complain, confirm, table};
 use crate::place::name_parser;
+use crate::project::Subject;
 use crate::window::exec;
 
 pub(super) const NAME: &str = "history";
@@ -41,6 +42,29 @@ pub(super) struct Arguments {
 }
 
 impl Arguments {
+    /// Returns the file or the project that the command is about.
+    pub(super) fn subject(&self, context: &Context) -> Result<Subject, CliError> {
+        let name = match &self.action {
+            None => self.file.as_ref(),
+            Some(Action::List { file } | Action::Show { file, .. }) => Some(file),
+            Some(Action::Forget { path, .. }) => path.as_ref(),
+            Some(Action::Restore(restore)) => {
+                restore.names.first().or(Some(&restore.project.directory))
+            }
+            Some(
+                Action::Since { project, .. }
+                | Action::Mark { project, .. }
+                | Action::Timeline { project }
+                | Action::Undo(timeline::Undo { project, .. })
+                | Action::Finish(timeline::Finish { project, .. }),
+            ) => Some(&project.directory),
+        };
+        Ok(match name {
+            Some(name) => Subject::Path(context.absolute(name)?),
+            None => Subject::Nothing,
+        })
+    }
+
     /// Returns whether the word `history` is meant as a file to open.
     pub(super) fn names_a_file(&self) -> bool {
         self.action.is_none() && !self.json && (self.file.is_none() || Path::new(NAME).exists())

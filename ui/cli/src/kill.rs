@@ -23,10 +23,7 @@ pub(super) struct Arguments {
 /// # Errors
 /// [`CliError`].
 pub(super) async fn run(context: &Context, arguments: &Arguments) -> Result<(), CliError> {
-    let named = Context {
-        session: arguments.name.clone(),
-        ..context.clone()
-    };
+    let named = context.in_session(&arguments.name);
     let mut asker = Asker::connect(&named, start_for_terminals(context)).await?;
     asker.check_session(&named).await?;
     let label = named.session.clone();

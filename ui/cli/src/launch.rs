@@ -16,9 +16,38 @@ use crate::error::CliError;
 use crate::follow::Following;
 use crate::output::Output;
 use crate::place::Place;
+use crate::project::{Need, Subject};
 use crate::screen::FileOptions;
 use crate::screen::{self, Request};
 use crate::{open, wait};
+
+/// Returns how a UI with these arguments uses its session.
+pub(super) fn need(
+    context: &Context,
+    files: &[OsString],
+    waits: bool,
+    is_read_only: bool,
+) -> Result<Need, CliError> {
+    if is_read_only {
+        return Ok(Subject::Nothing.existing(Missing::Untouched));
+    }
+    if waits {
+        return Ok(wait::need());
+    }
+
+    let subject = match places(context, files)?.into_iter().next() {
+        Some(Place { path, .. }) if !context.route.is_remote() && path_of(&path).is_dir() => {
+            Subject::Directory(path)
+        }
+        Some(Place { path, .. }) => Subject::Path(path),
+        None => Subject::Nothing,
+    };
+    // Without a terminal the UI is about to fail, and must leave nothing behind.
+    Ok(match io::stdout().is_terminal() {
+        true => subject.opening(),
+        false => subject.existing(Missing::Untouched),
+    })
+}
 
 pub(super) async fn run(
     context: &Context,
@@ -100,7 +129,7 @@ async fn open_in_running_ui(
 }
 
 /// Reads the file arguments. `+ADDRESS` applies to the next file, or else to the last.
-pub(super) fn places(context: &Context, arguments: &[OsString]) -> Result<Vec<Place>, CliError> {
+fn places(context: &Context, arguments: &[OsString]) -> Result<Vec<Place>, CliError> {
     let (mut places, mut pending): (Vec<Place>, _) = (Vec::new(), None);
     for argument in arguments {
         let mut place = context.place(argument)?;

@@ -11,6 +11,7 @@ use apex_client::link::start::Launch;
 use apex_client::link::{Link, LinkError};
 use apex_config::settings;
 use apex_replica::protocol::Takeover;
+use apex_replica::protocol::projects::MAIN_SESSION;
 use apex_replica::timeouts::{self, Timeouts};
 use clap::{CommandFactory as _, FromArgMatches as _, Parser};
 
@@ -18,6 +19,7 @@ use crate::screen::FileOptions;
 use ask::{Context, Missing};
 use error::{CliError, EXIT_CODES};
 use output::{Output, complain, printable};
+use project::{Need, Subject};
 use screen::Handover;
 
 #[cfg(test)]
@@ -121,9 +123,6 @@ mod tutor;
 
 mod doctor;
 
-/// The session that is meant when none is named.
-const SESSION_DEFAULT: &str = "main";
-
 /// A text editor with persistent sessions, modelled on acme.
 ///
 /// Without a command, apex starts its daemon if needed, joins the session beside any other UI,
@@ -141,10 +140,11 @@ const SESSION_DEFAULT: &str = "main";
 #[command(name = "apex", version, after_help = EXIT_CODES)]
 #[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
 struct Arguments {
-    /// The session to use (default: $APEX_SESSION, or `main`).
+    /// The session to use (default: $APEX_SESSION, or that of the project).
     #[arg(long, global = true, value_name = "NAME")]
     session: Option<String>,
-    /// Uses the session of the project that contains the first FILE, or the working directory.
+    /// Uses the session that is named after the project of the first FILE or the working directory,
+    /// even if that project has taken `main`.
     #[arg(long, global = true, conflicts_with = "session")]
     project: bool,
     /// Uses the sessions and files of another machine; relative paths start at its home directory.
@@ -390,20 +390,21 @@ async fn run(
 /// Chooses the daemon and the session.
 async fn context(arguments: &Arguments, remote: Option<&Remote>) -> Result<Context, CliError> {
     let inherited = std::env::var_os("APEX_SESSION").filter(|label| !label.is_empty());
-    let mut is_per_project = arguments.session.is_none()
-        && (arguments.project || inherited.is_none() && project::is_default());
+    let mut is_automatic =
+        arguments.session.is_none() && inherited.is_none() && project::is_automatic();
     let session = session_label(arguments.session.clone(), inherited)?;
     let mut context = match remote {
         // A viewer neither starts a daemon nor may ask it anything.
         Some(remote) if arguments.read_only => {
-            is_per_project &= arguments.project;
+            is_automatic = false;
             Context::new(Route::Ssh(remote.clone()), session, "/".into())
         }
         Some(remote) => {
             let route = Route::Ssh(remote.clone());
             match &arguments.command {
                 // A gateway can be stopped while its session's machine is unreachable.
-                Some(Command::Web(web)) if !web.is_start() && !is_per_project => {
+                Some(Command::Web(web)) if !web.is_start() && !arguments.project => {
+                    is_automatic = false;
                     Context::new(route, session, "/".into())
                 }
                 Some(Command::Remote(_)) => Context::new(route, session, "/".into()),
@@ -415,37 +416,60 @@ async fn context(arguments: &Arguments, remote: Option<&Remote>) -> Result<Conte
             Context::new(route, session, working_directory()?)
         }
     };
-    let missing = match arguments.command {
-        Some(
-            Command::Daemon(_)
-            | Command::Doctor(_)
-            | Command::Proxy(_)
-            | Command::Completions(_)
-            | Command::Language(_)
-            | Command::Man(_)
-            | Command::Remote(_)
-            | Command::Replay(_),
-        ) => return Ok(context),
-        Some(Command::Tool(ref tool)) if tool.is_test() => return Ok(context),
-        Some(Command::Web(ref web)) if web.is_sessionless() => return Ok(context),
-        Some(Command::Web(ref web)) if !web.is_start() => Missing::Fail,
-        Some(Command::Ls(_) | Command::Status(_) | Command::Tool(_)) => Missing::Fail,
-        None if arguments.read_only => Missing::Untouched,
-        _ => Missing::Start,
-    };
-    if is_per_project {
-        // The file of an $EDITOR call is often a temporary one outside the project.
-        let first = launch::places(&context, &arguments.files)?
-            .into_iter()
-            .next()
-            .filter(|_| !arguments.wait);
-        let path = first.map_or_else(
-            || apex_client::path::name_of(&context.directory),
-            |place| place.path,
-        );
-        project::select(&mut context, path, missing).await?;
+    match need(arguments, &context)? {
+        Some(need) if arguments.project => project::select_by_label(&mut context, need).await?,
+        Some(need) if is_automatic => project::select(&mut context, need).await?,
+        _ => {}
     }
     Ok(context)
+}
+
+/// Returns how a command line uses its session, unless it has none or names it itself.
+fn need(arguments: &Arguments, context: &Context) -> Result<Option<Need>, CliError> {
+    let Some(command) = &arguments.command else {
+        let files = &arguments.files;
+        return launch::need(context, files, arguments.wait, arguments.read_only).map(Some);
+    };
+    let of_directory = || Subject::Nothing.existing(Missing::Fail);
+    Ok(Some(match command {
+        Command::Open(open) => open.subject(context)?.opening(),
+        Command::Mcp(mcp) => mcp.subject(context)?.opening(),
+        Command::Win(_) => Subject::Nothing.opening(),
+        Command::Compare(_) => wait::need(),
+        Command::Term(term) => term.need(context),
+        Command::Web(web) if web.is_sessionless() => return Ok(None),
+        Command::Web(web) if web.is_start() => Subject::Nothing.opening(),
+        Command::Cat(cat) => lookup::subject(context, &cat.buffer)?.existing(Missing::Fail),
+        Command::Put(put) => lookup::subject(context, &put.buffer)?.existing(Missing::Fail),
+        Command::History(history) => history.subject(context)?.existing(Missing::Start),
+        Command::Window(window) => window.subject().existing(Missing::Fail),
+        Command::Log(log) => Subject::of_shard(log.shard).existing(Missing::Fail),
+        Command::Ls(ls) if ls.buffers => of_directory(),
+        Command::Hash(_)
+        | Command::Notify(_)
+        | Command::Set(_)
+        | Command::Settings(_)
+        | Command::Web(_) => of_directory(),
+        Command::Completions(_)
+        | Command::Daemon(_)
+        | Command::Doctor(_)
+        | Command::Export(_)
+        | Command::Import(_)
+        | Command::Kill(_)
+        | Command::Language(_)
+        | Command::Ls(_)
+        | Command::Man(_)
+        | Command::New(_)
+        | Command::Proxy(_)
+        | Command::Remote(_)
+        | Command::Rename(_)
+        | Command::Replay(_)
+        | Command::Status(_)
+        | Command::Tool(_)
+        | Command::Tools(_)
+        | Command::Trust(_)
+        | Command::Tutor(_) => return Ok(None),
+    }))
 }
 
 /// Makes the first connection to another machine. Only a UI asks whether to install apex there.
@@ -536,7 +560,7 @@ fn session_label(given: Option<String>, inherited: Option<OsString>) -> Result<S
         Some(label) => label,
         None => inherited()
             .transpose()?
-            .unwrap_or_else(|| SESSION_DEFAULT.into()),
+            .unwrap_or_else(|| MAIN_SESSION.into()),
     };
     if label.is_empty() {
         return Err(CliError::Usage("the session name is empty".into()));

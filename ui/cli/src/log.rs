@@ -28,7 +28,7 @@ const WHAT: &str = "the log request";
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
     /// The shard: meta, layout, buffer/ID, window/ID or term/ID.
-    shard: Shard,
+    pub(super) shard: Shard,
     /// Starts at this sequence number instead of the oldest retained entry.
     #[arg(long, value_name = "SEQ", default_value_t = 1)]
     from: u64,

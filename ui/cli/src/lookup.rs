@@ -6,9 +6,48 @@ use apex_replica::protocol::typed::Lines;
 
 use crate::ask::{Asker, Context, find_buffer};
 use crate::error::CliError;
+use crate::project::Subject;
+
+/// Returns what a buffer's id or name says about its session.
+pub(super) fn subject(context: &Context, wanted: &str) -> Result<Subject, CliError> {
+    Ok(match wanted.parse() {
+        Ok(number) => Subject::Number(number),
+        Err(_) if wanted.is_empty() => Subject::Nothing,
+        Err(_) => Subject::Path(context.absolute(wanted)?),
+    })
+}
+
+/// Returns a buffer and its session. A file that its own project has not opened may be open in one
+/// other project.
+pub(super) async fn buffer(
+    asker: &mut Asker,
+    context: &Context,
+    wanted: &str,
+) -> Result<(Context, BufferInfo), CliError> {
+    let missing = match in_session(asker, context, wanted).await {
+        Err(missing @ (CliError::NoBuffer(_) | CliError::NoSession { .. })) => missing,
+        found => return found.map(|buffer| (context.clone(), buffer)),
+    };
+
+    let mut found = Vec::new();
+    for other in context.other_sessions() {
+        match in_session(asker, &other, wanted).await {
+            Ok(buffer) => found.push((other, buffer)),
+            Err(CliError::NoBuffer(_) | CliError::NoSession { .. }) => {}
+            Err(error) => return Err(error),
+        }
+    }
+    if found.len() > 1 {
+        return Err(CliError::ManyBuffers {
+            name: wanted.into(),
+            ids: found.iter().map(|(_, it)| it.id.to_string()).collect(),
+        });
+    }
+    found.pop().ok_or(missing)
+}
 
 /// Returns the buffer with this id or name, or else the one with the same canonical path.
-pub(super) async fn buffer(
+pub(super) async fn in_session(
     asker: &mut Asker,
     context: &Context,
     wanted: &str,

@@ -12,12 +12,13 @@ use crate::error::CliError;
 use crate::output::{Output, table};
 use crate::status::{kind_name, warn_of_damage};
 
-/// Lists the sessions with their clients and modified buffers, and warns about damaged state.
+/// Lists the sessions with their projects, clients and modified buffers, and warns about damaged
+/// state.
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
-    /// Lists the buffers of one session instead (see --session), without tags.
+    /// Lists the buffers instead, without tags: those of all projects, or of the --session.
     #[arg(long)]
-    buffers: bool,
+    pub(super) buffers: bool,
     /// Prints the sessions, then one line whenever a session is created, renamed or deleted.
     #[arg(long, conflicts_with = "buffers")]
     follow: bool,
@@ -51,7 +52,10 @@ pub(super) async fn run(
             .await;
     }
     if arguments.buffers {
-        let mut buffers = asker.buffers(context).await?;
+        let mut buffers = Vec::new();
+        for session in asker.listed_sessions(context).await? {
+            buffers.extend(asker.buffers(&session).await?);
+        }
         buffers.retain(|buffer| !buffer.name.is_empty());
         if arguments.json {
             return output.json(&buffers.iter().map(BufferJson::new).collect::<Vec<_>>());
@@ -62,8 +66,10 @@ pub(super) async fn run(
     if arguments.json {
         return output.json(&sessions.iter().map(SessionJson::new).collect::<Vec<_>>());
     }
-    for name in sessions.iter_mut().flat_map(|info| &mut info.modified) {
-        *name = output.field(name);
+    for info in &mut sessions {
+        for name in info.modified.iter_mut().chain(&mut info.project) {
+            *name = output.field(name);
+        }
     }
     output.text(&sessions_text(&sessions))
 }
@@ -121,6 +127,7 @@ struct SessionJson<'a> {
     /// The attachment that leads; 0 is the daemon.
     leader: u64,
     modified: &'a [String],
+    project: Option<&'a str>,
 }
 
 #[derive(Serialize)]
@@ -151,6 +158,7 @@ impl<'a> SessionJson<'a> {
             leader: leader.map_or(SERVER.raw(), |leader| leader.id),
             attachments,
             modified: &info.modified,
+            project: info.project.as_deref(),
         }
     }
 }
@@ -184,6 +192,9 @@ fn sessions_text(sessions: &[SessionInfo]) -> String {
     for session in sessions {
         let windows = count(session.windows, "window");
         text.push_str(&format!("{}  {windows}  {}\n", session.label, session.id));
+        if let Some(root) = &session.project {
+            text.push_str(&format!("    project {root}\n"));
+        }
         let mut rows: Vec<[String; 4]> = Vec::new();
         for (id, kind, name, is_leading) in &session.attachments {
             let leads = if *is_leading { "leads" } else { "" };
@@ -269,10 +280,14 @@ mod tests {
                 attachments: vec![tool(false), ui],
                 windows: 3,
                 modified: vec!["/src/a b.rs".into()],
+                project: Some("/src/".into()),
+                recency: 0,
             },
             SessionInfo {
                 id,
                 label: "other".into(),
+                project: None,
+                recency: 0,
                 attachments: vec![tool(false)],
                 windows: 1,
                 modified: Vec::new(),

@@ -31,6 +31,7 @@ use self::session::Session;
 use self::transport::Stdio;
 use crate::ask::Context;
 use crate::error::CliError;
+use crate::project::Subject;
 
 /// Lets a coding agent read and edit this project through the session (MCP on stdio).
 #[derive(Debug, clap::Args)]
@@ -41,6 +42,15 @@ pub(super) struct Arguments {
     /// Offers no call that changes a file or moves the cursor.
     #[arg(long)]
     read_only: bool,
+}
+
+impl Arguments {
+    pub(super) fn subject(&self, context: &Context) -> Result<Subject, CliError> {
+        Ok(match &self.root {
+            Some(root) => Subject::Directory(context.absolute(root)?),
+            None => Subject::Nothing,
+        })
+    }
 }
 
 struct Queued {

@@ -26,10 +26,7 @@ pub(super) async fn run(context: &Context, arguments: &Arguments) -> Result<(), 
             DaemonRequest::CreateSession(label),
         )
         .await?;
-    let context = Context {
-        session: arguments.name.clone(),
-        ..context.clone()
-    };
+    let context = context.in_session(&arguments.name);
     let mut following = Following::join(asker, &context, "new").await?;
     following.begin_in(&context).await?;
     following.leave().await

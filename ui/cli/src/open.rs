@@ -4,6 +4,7 @@ use std::ffi::OsString;
 
 use apex_replica::ids::BufferId;
 use apex_replica::model::proposal::Change;
+use apex_replica::protocol::SessionInfo;
 use apex_replica::sam::address::AddressError;
 use apex_replica::text::{Span, Text};
 
@@ -12,6 +13,7 @@ use crate::error::CliError;
 use crate::follow::{Following, Opened, Reading};
 use crate::output::{Output, complain};
 use crate::place::Place;
+use crate::project::Subject;
 
 /// Opens files or directories in a session and shows them there; prints the ids of their buffers.
 #[derive(Debug, clap::Args)]
@@ -22,6 +24,16 @@ pub(super) struct Arguments {
     /// Keeps the files out of the journal, exports and tools.
     #[arg(long)]
     private: bool,
+}
+
+impl Arguments {
+    /// The first file decides for all of them.
+    pub(super) fn subject(&self, context: &Context) -> Result<Subject, CliError> {
+        Ok(match self.files.first() {
+            Some(file) => Subject::Path(context.place(file)?.path),
+            None => Subject::Nothing,
+        })
+    }
 }
 
 /// Runs the command.
@@ -38,15 +50,39 @@ pub(super) async fn run(
         .iter()
         .map(|file| context.place(file))
         .collect::<Result<_, _>>()?;
-    let asker = Asker::connect(context, Missing::Start).await?;
+    let mut asker = Asker::connect(context, Missing::Start).await?;
+    let others = others(&mut asker, context).await?;
     let mut following = Following::join(asker, context, "open").await?;
     following.begin_in(context).await?;
     for place in &places {
         let buffer = open(&mut following, place, arguments.private).await?;
+        if let Some(opened) = following.node().state().buffer(buffer) {
+            warn_if_unsaved_elsewhere(opened.name(), &others);
+        }
         output.line(buffer)?;
     }
     following.await_keyboard().await;
     following.leave().await
+}
+
+/// Describes the other sessions, if any project has one.
+async fn others(asker: &mut Asker, context: &Context) -> Result<Vec<SessionInfo>, CliError> {
+    if context.other_sessions().next().is_none() {
+        return Ok(Vec::new());
+    }
+
+    let mut sessions = asker.sessions().await?;
+    sessions.retain(|session| session.label != context.session);
+    Ok(sessions)
+}
+
+fn warn_if_unsaved_elsewhere(name: &str, others: &[SessionInfo]) {
+    let has_it = |other: &&SessionInfo| other.modified.iter().any(|unsaved| unsaved == name);
+    if let Some(SessionInfo { label, .. }) = others.iter().find(has_it) {
+        complain(&format!(
+            "apex: {name} has unsaved changes in the session {label}\n"
+        ));
+    }
 }
 
 /// Shows a file as soon as something of it is there, and where to look in it once it was read.

@@ -16,7 +16,7 @@ use crate::follow::Following;
 pub(super) struct Arguments {
     /// The buffer's id or name (an absolute path, or relative to the working directory).
     #[arg(value_parser = super::place::name_parser())]
-    buffer: String,
+    pub(super) buffer: String,
     /// Saves even if the file was changed, renamed or deleted on disk, as Put! does.
     #[arg(long)]
     force: bool,
@@ -28,7 +28,7 @@ pub(super) struct Arguments {
 /// [`CliError`].
 pub(super) async fn run(context: &Context, arguments: &Arguments) -> Result<(), CliError> {
     let mut asker = Asker::connect(context, Missing::Fail).await?;
-    let info = &super::lookup::buffer(&mut asker, context, &arguments.buffer).await?;
+    let (context, info) = &super::lookup::buffer(&mut asker, context, &arguments.buffer).await?;
     let mut following = Following::join(asker, context, "put").await?;
     let written = if arguments.force {
         force_put(&mut following, info).await

@@ -19,10 +19,7 @@ pub(super) struct Arguments {
 /// # Errors
 /// [`CliError`].
 pub(super) async fn run(context: &Context, arguments: &Arguments) -> Result<(), CliError> {
-    let named = Context {
-        session: arguments.old.clone(),
-        ..context.clone()
-    };
+    let named = context.in_session(&arguments.old);
     let mut asker = Asker::connect(&named, Missing::Fail).await?;
     asker.check_session(&named).await?;
     let (label, new_label) = (named.session, arguments.new.clone());

@@ -23,11 +23,12 @@ use apex_replica::protocol::{ErrorCode, Hello, SessionName, Takeover};
 use apex_sys::process::{self, Process};
 use apex_sys::project;
 use apex_ui_model::input::Input;
-use apex_ui_model::shutdown::Sequel;
+use apex_ui_model::shutdown::{Sequel, Switch};
 use apex_ui_model::spool::Recording;
 use apex_ui_model::{FileArgument, Opening};
 
 pub(super) use self::handover::Handover;
+use self::handover::RawTerminal;
 use crate::ask::{Asker, Context, Missing};
 use crate::error::CliError;
 use crate::output::Output;
@@ -52,6 +53,8 @@ pub(super) struct Request {
     pub(super) options: FileOptions,
     /// Inputs to route once the files are open.
     pub(super) inputs: Vec<Input>,
+    /// The keys that the user has typed since choosing this session in another.
+    pub(super) typed_ahead: Vec<Input>,
     /// Whether the session already has something to show, such as standard input, and so needs no
     /// directory listing.
     pub(super) has_input: bool,
@@ -75,6 +78,7 @@ impl Request {
             comparison: None,
             options: FileOptions::default(),
             inputs: Vec::new(),
+            typed_ahead: Vec::new(),
             has_input: false,
             shares_environment: false,
             is_read_only: false,
@@ -148,11 +152,14 @@ pub(super) async fn run(
         // Like a switch, it shows the session as it is.
         (context.directory, request.has_input) = ("/".into(), true);
     }
-    while let Some(next) = attach(&context, request, output).await? {
+    let mut raw = None;
+    while let Some(next) = attach(&context, request, raw.take(), output).await? {
+        raw = Some(RawTerminal::hold().map_err(CliError::System)?);
         let mut asker = Asker::connect(&context, Missing::Start).await?;
-        let exists = asker.sessions().await?.iter().any(|it| it.label == next);
+        let sessions = asker.sessions().await?;
+        let exists = sessions.iter().any(|info| info.label == next.label);
         context.first.replace(Some(asker));
-        context.session = next;
+        context = context.in_session(&next.label);
         // The root is in no project, so each project keeps its environment. A new session starts
         // where `apex --session` would have started it.
         context.directory = if exists {
@@ -162,6 +169,7 @@ pub(super) async fn run(
         };
         request = Request {
             has_input: exists,
+            typed_ahead: next.keys,
             ..switch.clone()
         };
     }
@@ -173,12 +181,31 @@ fn names_project(path: &str, directory: &str) -> bool {
     Path::new(path).is_dir() || project::root(&project::resolve(Path::new(directory))).is_none()
 }
 
+/// Returns a path whose project the UI shows, in place of that of its working directory.
+fn project_path(
+    context: &Context,
+    files: &[FileArgument],
+    options: FileOptions,
+    directory: &str,
+) -> Option<String> {
+    if let Some(chosen) = &context.chosen
+        && chosen.root.is_some()
+    {
+        return chosen.root.clone();
+    }
+
+    let named = &files.first()?.path;
+    let is_project = context.route.is_remote() || names_project(named, directory);
+    (is_project && !options.waits).then(|| named.clone())
+}
+
 /// Runs the UI on one session. Returns the session that the user switched to, if any.
 async fn attach(
     context: &Context,
     request: Request,
+    raw: Option<RawTerminal>,
     output: &mut Output,
-) -> Result<Option<String>, CliError> {
+) -> Result<Option<Switch>, CliError> {
     let restart_arguments = request.restart_arguments(context);
     let (takeover, options, missing) = (request.takeover, request.options, request.missing());
     let to_file = |Place { path, address }| FileArgument { path, address };
@@ -216,13 +243,9 @@ async fn attach(
     if let Route::Ssh(remote) = &context.route {
         opening.server = Some(remote.server());
     }
-    opening.directory = Some(directory.clone());
+    opening.directory = Some(context.start_directory()?);
     opening.skips_listing = request.has_input;
-    opening.project_path = opening
-        .files
-        .first()
-        .map(|file| file.path.clone())
-        .filter(|path| !options.waits && (is_remote || names_project(path, &directory)));
+    opening.project_path = project_path(context, &opening.files, options, &directory);
     for orphan in &left {
         opening.inherit(&orphan.recording);
     }
@@ -230,6 +253,9 @@ async fn attach(
     (opening.is_private, opening.waits) = (options.is_private, options.waits);
     (opening.keys, opening.snippets) = (keys, snippets);
     (opening.inputs, opening.name) = (request.inputs, request.name.or_else(user_name));
+    opening.typed_ahead = request.typed_ahead;
+    let is_switch = raw.is_some();
+    opening.has_neighbours = is_switch || context.other_sessions().next().is_some();
     opening.comparison = request.comparison;
     opening.vim_keys = request.vim_keys;
     if let Some(handover) = &request.handover {
@@ -260,10 +286,11 @@ async fn attach(
         // The UI saves these modes for its exit, and at once makes the terminal raw again.
         handover.restore_terminal();
     }
+    drop(raw);
     let (farewell, sequel) = tui::run(start).await.map_err(CliError::Screen)?;
     let next = match sequel {
         Some(Sequel::Restart(keys)) => return Err(handover::restart(&restart_arguments, keys)),
-        Some(Sequel::Session(label)) => Some(label),
+        Some(Sequel::Session(switch)) => Some(switch),
         None => None,
     };
     if !farewell.is_empty() {

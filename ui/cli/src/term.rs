@@ -25,6 +25,7 @@ use crate::daemon::start_for_terminals;
 use crate::error::CliError;
 use crate::follow::Following;
 use crate::output::{Output, table};
+use crate::project::{Need, Subject};
 
 /// The most bytes read from standard input.
 const INPUT_LEN_MAX: u64 = 16 << 20;
@@ -88,6 +89,19 @@ struct SendArguments {
     key: Vec<Key>,
 }
 
+impl Arguments {
+    pub(super) fn need(&self, context: &Context) -> Need {
+        let subject = match &self.command {
+            Command::New(_) => return Subject::Nothing.opening(),
+            Command::Ls => Subject::Nothing,
+            Command::Send(SendArguments { window, .. })
+            | Command::Read { window, .. }
+            | Command::Wait(wait::Arguments { window, .. }) => Subject::Number(*window),
+        };
+        subject.existing(start_for_terminals(context))
+    }
+}
+
 fn size_parser() -> clap::builder::RangedI64ValueParser<u16> {
     clap::value_parser!(u16).range(2..=i64::from(SIZE_MAX))
 }
@@ -133,7 +147,7 @@ async fn act(
                 format!("{window}\n"),
             )
         }
-        Command::Ls => list(following),
+        Command::Ls => list(context, following).await?,
         Command::Send(input) => {
             let len = send(following, input).await?;
             (
@@ -197,9 +211,32 @@ fn describe(window: u64, term: &Term) -> Value {
     })
 }
 
-fn list(following: &Following) -> (Value, String) {
-    let state = following.node().state();
+/// Lists the terminals of the session, and of the other projects.
+async fn list(context: &Context, following: &Following) -> Result<(Value, String), CliError> {
     let (mut values, mut rows) = (Vec::new(), Vec::new());
+    add_terminals(following, &mut values, &mut rows);
+
+    let mut idle = None;
+    for other in context.other_sessions() {
+        let mut asker = match idle.take() {
+            Some(asker) => asker,
+            None => Asker::connect(&other, Missing::Fail).await?,
+        };
+        // Joining a session would start its tools.
+        let windows = asker.windows(&other).await?;
+        if !windows.iter().any(|window| window.is_terminal) {
+            idle = Some(asker);
+            continue;
+        }
+        let following = Following::join(asker, &other, "term").await?;
+        add_terminals(&following, &mut values, &mut rows);
+        following.leave().await?;
+    }
+    Ok((values.into(), table(&rows)))
+}
+
+fn add_terminals(following: &Following, values: &mut Vec<Value>, rows: &mut Vec<[String; 4]>) {
+    let state = following.node().state();
     for (id, term) in state.terms() {
         if let Some(window) = state.windows_of(id.text()).next() {
             let state = term
@@ -214,7 +251,6 @@ fn list(following: &Following) -> (Value, String) {
             values.push(describe(window.raw(), term));
         }
     }
-    (values.into(), table(&rows))
 }
 
 async fn start(

@@ -29,13 +29,6 @@ pub(super) struct Arguments {
     order: Order,
 }
 
-impl Arguments {
-    /// Returns whether the command must stay away from the user's daemon.
-    pub(super) const fn is_test(&self) -> bool {
-        matches!(self.order, Order::Test(_))
-    }
-}
-
 #[derive(Debug, clap::Subcommand)]
 enum Order {
     /// Lists the permissions that a tool requests, and why.

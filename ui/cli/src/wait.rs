@@ -18,7 +18,21 @@ use crate::ask::{Asker, Context, Missing};
 use crate::error::CliError;
 use crate::follow::Following;
 use crate::output::{Output, complain};
+use crate::project::{Need, Subject};
 use crate::{open, screen, status};
+
+/// Returns the need of a call that waits for the user. Its files do not count, because they are
+/// often temporary ones outside the project.
+pub(super) fn need() -> Need {
+    match has_terminal() {
+        true => Subject::Nothing.opening(),
+        false => Subject::RunningUi.existing(Missing::Start),
+    }
+}
+
+fn has_terminal() -> bool {
+    io::stdin().is_terminal() && io::stdout().is_terminal()
+}
 
 /// Shows files as they are on disk, and waits until their windows are closed.
 ///
@@ -53,8 +67,7 @@ pub(super) async fn needs_own_ui(
     context: &Context,
     is_inside: bool,
 ) -> Result<bool, CliError> {
-    let has_terminal = !is_inside && io::stdin().is_terminal() && io::stdout().is_terminal();
-    Ok(has_terminal || !has_leading_ui(asker, context, is_inside).await?)
+    Ok(!is_inside && has_terminal() || !has_leading_ui(asker, context, is_inside).await?)
 }
 
 /// A UI that has died keeps the lead for a while, so the leader counts only while it is connected.

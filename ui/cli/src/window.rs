@@ -23,10 +23,11 @@ use apex_replica::text::edit::Splice;
 use apex_replica::text::{Decoder, Span, Text, encode};
 use serde::Serialize;
 
-use crate::ask::Context;
+use crate::ask::{Asker, Context, Missing};
 use crate::error::CliError;
 use crate::follow::Following;
 use crate::output::{Output, complain, table};
+use crate::project::Subject;
 
 /// The variable in which a command finds the window where it was executed.
 const WINDOW: &str = "winid";
@@ -108,6 +109,15 @@ enum Deed {
     },
 }
 
+impl Arguments {
+    pub(super) fn subject(&self) -> Subject {
+        match self.deed {
+            Deed::Ls { .. } | Deed::Events { .. } => Subject::Nothing,
+            _ => self.window.map_or(Subject::Nothing, Subject::Number),
+        }
+    }
+}
+
 /// Runs the command.
 ///
 /// # Errors
@@ -117,6 +127,10 @@ pub(super) async fn run(
     arguments: &Arguments,
     output: &mut Output,
 ) -> Result<(), CliError> {
+    if let Deed::Ls { json } = arguments.deed {
+        return list(context, json, output).await;
+    }
+
     let mut following = Following::join_existing(context, "window").await?;
     let done = act(&mut following, arguments, output).await;
     let left = following.leave().await;
@@ -128,10 +142,8 @@ async fn act(
     arguments: &Arguments,
     output: &mut Output,
 ) -> Result<(), CliError> {
-    match &arguments.deed {
-        Deed::Ls { json } => return list(following.node(), *json, output),
-        Deed::Events { json } => return tell_events(following, *json, output).await,
-        _ => {}
+    if let Deed::Events { json } = arguments.deed {
+        return tell_events(following, json, output).await;
     }
     let window = window_of(following.node(), arguments.window)?;
     let body = ViewId::Body(window);
@@ -326,30 +338,31 @@ struct WindowJson {
     is_modified: bool,
     /// The first one that is selected, and the one behind the last.
     selection: [u64; 2],
+    session: String,
 }
 
-fn list(node: &Node, is_json: bool, output: &mut Output) -> Result<(), CliError> {
-    let columns = node
-        .state()
-        .layout()
-        .map_or(&[][..], |layout| &layout.columns);
+async fn list(context: &Context, is_json: bool, output: &mut Output) -> Result<(), CliError> {
+    let mut asker = Asker::connect(context, Missing::Fail).await?;
     let mut windows = Vec::new();
-    for (column, slots) in columns.iter().enumerate() {
-        for (index, slot) in slots.windows.iter().enumerate() {
-            let view = ViewId::Body(slot.window);
-            let (id, buffer, dot) = part(node, view, None, ".")?;
-            windows.push(WindowJson {
-                id: slot.window.raw(),
-                column,
-                index,
-                name: buffer.name().to_owned(),
-                tag: tag_of(node, slot.window),
-                buffer: id.raw(),
-                length: buffer.text().len(),
-                is_modified: buffer.is_unsaved(),
-                selection: [dot.q0, dot.q1],
-            });
-        }
+    for session in asker.listed_sessions(context).await? {
+        windows.extend(
+            asker
+                .windows(&session)
+                .await?
+                .into_iter()
+                .map(|window| WindowJson {
+                    id: window.id.raw(),
+                    column: window.column,
+                    index: window.index,
+                    name: window.name,
+                    tag: window.tag,
+                    buffer: window.buffer.raw(),
+                    length: window.len,
+                    is_modified: window.is_modified,
+                    selection: [window.selection.q0, window.selection.q1],
+                    session: session.session.clone(),
+                }),
+        );
     }
     if is_json {
         return output.json(&windows);

@@ -103,7 +103,7 @@ use crate::input::Input;
 use crate::layout::Size;
 use crate::progress::Progress;
 use crate::remote::LoginEvent;
-use crate::shutdown::UnsentKeys;
+use crate::shutdown::{Switch, UnsentKeys};
 use crate::spool::{HeldTexts, Stranded};
 use crate::theme::Role;
 use crate::theme::scheme::Scheme;
@@ -334,6 +334,7 @@ impl App {
     fn route_client_event(&mut self, event: &ClientEvent) {
         let ws = &mut self.ws;
         terminal::attention::receive(ws, event);
+        ws.neighbours.receive(&mut ws.session, event);
         if let Some(name) = ws.peers.receive(&mut ws.session, event) {
             ws.info(format!("{name} has left"));
         }
@@ -592,8 +593,8 @@ impl App {
     }
 
     /// Returns the session that the user chose to switch to.
-    pub(crate) fn next_session(&self) -> Option<String> {
-        self.router.next_session()
+    pub(crate) fn switch(&self) -> Option<&Switch> {
+        self.router.switch()
     }
 
     /// Says what the user must do before this UI can be replaced without a loss. The next UI gets

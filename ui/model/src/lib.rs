@@ -15,8 +15,6 @@ pub mod heartbeat;
 
 pub mod backoff;
 
-pub mod shutdown;
-
 pub mod progress;
 
 pub mod layout;
@@ -26,6 +24,8 @@ pub mod theme;
 pub mod view;
 
 pub mod input;
+
+pub mod shutdown;
 
 pub mod win;
 

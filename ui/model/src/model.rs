@@ -100,6 +100,8 @@ impl Model {
 
         let mut retry = None;
         match (&event, &mut self.phase) {
+            // They are kept for the next session.
+            (Event::Input(_), Phase::Ending { .. }) if self.app.switch().is_some() => {}
             (_, Phase::Done)
             | (Event::Input(_) | Event::Mouse(..) | Event::Browser(_), Phase::Ending { .. }) => {
                 return false;
@@ -315,7 +317,7 @@ impl Model {
         };
         let sequel = match exit {
             Exit::Restart => Some(Sequel::Restart(self.app.unsent_keys())),
-            Exit::Leave(_) | Exit::Fail(_) => self.app.next_session().map(Sequel::Session),
+            Exit::Leave(_) | Exit::Fail(_) => self.app.switch().cloned().map(Sequel::Session),
         };
         let mut sole_copies = self.app.sole_copies();
         if self.recorder.is_suspended() {

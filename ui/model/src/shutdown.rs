@@ -5,6 +5,8 @@ use apex_replica::model::buffer::Buffer;
 use apex_replica::stored::terminal::Position;
 use serde::{Deserialize, Serialize};
 
+use crate::input::Input;
+
 /// What a front end must do before it exits: flush the connection, save the sole copies and close
 /// the spool. It then shows [`Self::message`].
 #[derive(Debug)]
@@ -23,9 +25,17 @@ pub struct Shutdown {
 #[derive(Debug, PartialEq, Eq)]
 pub enum Sequel {
     /// The session that the user chose to switch to.
-    Session(String),
+    Session(Switch),
     /// The same UI in the daemon's release, which finds the edits in the spool.
     Restart(Vec<UnsentKeys>),
+}
+
+/// The user's choice of another session.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Switch {
+    pub label: String,
+    /// The keys that were typed after the choice, and so are meant for that session.
+    pub keys: Vec<Input>,
 }
 
 /// Input for a terminal that the daemon has not confirmed. Later releases must read its fields.

@@ -311,7 +311,7 @@ impl Driver {
         let mut message = shutdown.message(cleanup);
         let mut next_session = None;
         match shutdown.sequel {
-            Some(Sequel::Session(label)) => next_session = Some(label),
+            Some(Sequel::Session(switch)) => next_session = Some(switch.label),
             // They may be a password, so the browser's storage must not carry them over.
             Some(Sequel::Restart(keys)) if !keys.is_empty() => {
                 let lost = "apex was upgraded before a terminal got your last keys; reload";

@@ -21,6 +21,7 @@ pub(super) mod open;
 pub(super) mod permissions;
 mod plumbing;
 pub(super) mod reapply;
+pub(super) mod separate;
 pub(super) mod settings;
 pub(super) mod shell;
 pub(super) mod show;

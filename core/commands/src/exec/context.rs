@@ -867,16 +867,6 @@ impl Context<'_> {
         self.propose(vec![Change::Append { name, text }]);
     }
 
-    /// Returns the windows of other projects, which only a script's command sees.
-    pub(crate) fn elsewhere(&mut self) -> BTreeSet<WindowId> {
-        let is_users = self.task().script.is_none();
-        self.env
-            .elsewhere
-            .filter(|_| is_users)
-            .cloned()
-            .unwrap_or_default()
-    }
-
     /// Outputs text to a script only.
     pub(crate) fn capture(&mut self, text: &str) {
         if self.task().report.output.len() + text.len() > OUTPUT_LEN_MAX {

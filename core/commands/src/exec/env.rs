@@ -1,6 +1,6 @@
 //! The engine's view of its driver: a node, and the user's position in it.
 
-use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -52,8 +52,6 @@ pub struct Env<'a> {
     pub cursors: Option<&'a Views>,
     /// Without it, every command may take the keyboard.
     pub causes: Option<&'a mut Causes>,
-    /// The windows of other projects, which the UI does not show.
-    pub elsewhere: Option<&'a BTreeSet<WindowId>>,
 }
 
 impl<'a> Env<'a> {
@@ -85,7 +83,6 @@ impl<'a> Env<'a> {
             asks_first: false,
             cursors: None,
             causes: None,
-            elsewhere: None,
         }
     }
 

@@ -15,7 +15,7 @@ use apex_replica::text::name::last_word;
 use super::absence::Absence;
 use super::builtins::{
     build, catalogue, changes, clipboard, compare, dump, edit, files, history, local, look,
-    next_error, open, permissions, reapply, settings, shell, versions, windows,
+    next_error, open, permissions, reapply, separate, settings, shell, versions, windows,
 };
 use super::call::Call;
 use super::context::Context;
@@ -400,10 +400,14 @@ const COMMANDS: &[Command] = &[
         .help("send TEXT or the selection to the window's program")
         .risks(&[Risk::Acts])
         .taking("[TEXT]", Completion::Shell),
+    Command::new("Separate", separate::run)
+        .label("Give each project its own session")
+        .help("give each of the projects that share the session main its own")
+        .risks(&[Risk::Acts]),
     Command::new("Sessions", |cx, call| {
         cx.in_ui(call.view, UiCommand::Sessions(call.argument.clone()))
     })
-    .help("switch to another session")
+    .help("switch to another project or session")
     .taking("[NAME]", Completion::None)
     .immediate()
     .kind(Kind::Sessions),

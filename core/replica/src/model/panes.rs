@@ -47,7 +47,6 @@ pub struct ProjectPanes<'a> {
     /// Empty if only the active window is visible.
     pub shown: Vec<PaneWord>,
     pub active: Option<WindowId>,
-    /// Its windows from outside the root, as the codec `Windows` encodes them. A UI caches this
-    /// text, because it compares the record after every key.
+    /// Its windows from outside the root, as the codec `Windows` encodes them.
     pub guests: &'a str,
 }

@@ -202,6 +202,9 @@ pub enum Change {
     EndComparison(TopRow, AttachmentId, String),
     /// From the daemon: gives a terminal a window, without moving the focus.
     AddTerminal(TopRow, TermId),
+    /// From the daemon: closes a window that another session has taken over with its text at this
+    /// version, unless that text has been edited since.
+    Surrender(WindowId, Version),
 }
 
 /// The buffer of the top row. A change to the layout names it to go to that buffer's leader.
@@ -260,7 +263,16 @@ impl Change {
             | Self::Open { .. }
             | Self::OpenBeside { .. }
             | Self::Close(_)
+            | Self::Surrender(..)
             | Self::Look { .. } => None,
+        }
+    }
+
+    /// Returns the window that it closes.
+    pub(crate) const fn closed_window(&self) -> Option<WindowId> {
+        match self {
+            Self::Close(window) | Self::Surrender(window, _) => Some(*window),
+            _ => None,
         }
     }
 
@@ -291,6 +303,7 @@ impl Change {
                 | Self::Compare(..)
                 | Self::EndComparison(..)
                 | Self::AddTerminal(..)
+                | Self::Surrender(..)
         )
     }
 

@@ -238,8 +238,8 @@ registry! {
     PROJECT_GIT: Record<str> = "project.git", Buffer, Daemon, Computed;
     /// Stands for the root of the file's project, as it was when the file was opened.
     PROJECT_ID: Record<PathDigest> = "project.id", Buffer, Daemon, Permanent;
-    /// The panes of a project, and its windows from outside its root, by that root. It
-    /// is stored in the top row's buffer.
+    /// The panes of a project, and its windows from outside its root, by that root. Only the top
+    /// row of a session from 0.6.0 has these, which tell the daemon how to separate its projects.
     PROJECT_PANES: Family<PathDigest, ProjectPanes<'static>> = "project-panes.*",
         Buffer, Leader, Permanent;
     /// The root of the file's project.

@@ -6,9 +6,10 @@ use alloc::vec::Vec;
 use serde::{Deserialize, Serialize};
 
 use crate::bytes::Bytes;
-use crate::ids::{AttachmentId, BufferId, ProcessId, Seq, SessionId, Shard, Version};
+use crate::ids::{AttachmentId, BufferId, ProcessId, Seq, SessionId, Shard, Version, WindowId};
 use crate::model::entry::{AttachmentKind, ChainHash};
 use crate::model::registry::{Registry, RegistryEntry};
+use crate::text::Span;
 
 /// One attachment's hashes of one shard.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -33,6 +34,28 @@ pub struct SessionInfo {
     pub windows: u64,
     /// Names of the buffers that differ from their files.
     pub modified: Vec<String>,
+    /// The root of its project, ending in a slash.
+    pub project: Option<String>,
+    /// Higher for a session that a UI has joined or left more recently.
+    pub recency: u64,
+}
+
+/// A window, as listed.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct WindowInfo {
+    pub id: WindowId,
+    /// From 0, left to right.
+    pub column: usize,
+    /// Its place in the column, from 0 at the top.
+    pub index: usize,
+    pub name: String,
+    pub tag: String,
+    pub buffer: BufferId,
+    /// The length of its text in code points.
+    pub len: u64,
+    pub is_modified: bool,
+    pub is_terminal: bool,
+    pub selection: Span,
 }
 
 /// A buffer, as listed.

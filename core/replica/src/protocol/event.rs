@@ -1,10 +1,13 @@
 //! What the daemon sends to its subscribers. Events travel as replies.
 
+use alloc::vec::Vec;
+
 use serde::{Deserialize, Serialize};
 
 use super::answer::{Answer, ErrorMessage};
 use super::channel::ToUi;
 use super::exec::{Packet, Report, Submission};
+use super::projects::UnsavedElsewhere;
 use super::terminal::Activity;
 use super::typed::{NoReply, Piece, Streamed, answer_types};
 use crate::bytes::Bytes;
@@ -31,6 +34,8 @@ pub enum Topic {
     ToolChannel,
     /// The commands that are running in terminals, then all further activity.
     Terminals,
+    /// The unsaved buffers of the other sessions, once there are any and after each change.
+    OtherSessions,
     /// Saves that wait for a hosted tool to edit the buffer first.
     #[serde(skip)]
     Saves {
@@ -49,6 +54,7 @@ answer_types! {
     commands: Commands -> Packet;
     tool_channel: ToolChannel -> ToUi;
     terminals: Terminals -> (TermId, Activity);
+    other_sessions: OtherSessions -> Vec<UnsavedElsewhere>;
     saves: Saves { order: u32, deadline_ms: u64 } -> (u64, BufferId, Version);
 }
 

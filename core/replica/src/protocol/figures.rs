@@ -207,7 +207,7 @@ pub struct QueueFigures {
 }
 
 /// How long something took, as often as it was timed since the daemon began.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Latencies {
     /// How often it was timed.
     pub count: u64,

@@ -14,7 +14,7 @@ use alloc::vec::Vec;
 use serde::{Deserialize, Serialize};
 
 use super::agent::{AgentRequest, Root};
-use super::answer::{Entries, ErrorMessage, Hashes, SessionInfo, SessionSummary};
+use super::answer::{Entries, ErrorMessage, Hashes, SessionInfo, SessionSummary, WindowInfo};
 use super::argument::{Pipe, Run, SessionName, ToolOrder};
 use super::catalogue::CatalogueRequest;
 use super::channel::ToTool;
@@ -25,6 +25,7 @@ use super::feed::FeedRequest;
 use super::figures::{DaemonStatus, Figures, ToolInfo, ToolLoad};
 use super::history::HistoryRequest;
 use super::presence::PresenceRequest;
+use super::projects::{ChosenSession, SessionQuery};
 use super::shell::{Login, Mention, Origin, Project};
 use super::timeline::TimelineRequest;
 use super::typed::{
@@ -175,6 +176,10 @@ pub enum DaemonRequest {
     },
     /// Decides about one more host or folder for the tool of this name.
     SetAccess(String, Access, trust::Action),
+    /// Finds the session of a path's project, and creates it if the query allows that.
+    ChooseSession(SessionQuery),
+    /// Gives each of the projects that share `main` its own session, and replies with a report.
+    SeparateProjects,
 }
 
 answer_types! {
@@ -204,6 +209,8 @@ answer_types! {
     catalogue: Catalogue(request: CatalogueRequest) -> Nested;
     keep_setting: KeepSetting { key: String, value: String, root: Option<String> } -> ();
     set_access: SetAccess(tool: String, access: Access, action: trust::Action) -> Lines;
+    choose_session: ChooseSession(query: SessionQuery) -> ChosenSession;
+    separate_projects: SeparateProjects -> String;
 }
 
 impl Payload for DaemonStatus {}
@@ -241,6 +248,8 @@ pub enum Inspection {
     Export,
     /// Replies with enough state to paint this many rows, or with `Done` if the session is small.
     Excerpt(u16),
+    /// Replies with the windows, column by column.
+    Windows,
 }
 
 answer_types! {
@@ -251,6 +260,7 @@ answer_types! {
     entries: Entries(shard: Shard, from: Seq) -> Entries;
     export: Export -> Option<Piece>;
     excerpt: Excerpt(rows: u16) -> Option<Piece>;
+    windows: Windows -> Vec<WindowInfo>;
 }
 
 /// A request that reads or writes files. Paths are relative to `directory`, or else absolute.

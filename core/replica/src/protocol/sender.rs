@@ -64,7 +64,8 @@ const fn of_topic(topic: &Topic) -> Sender {
         | Topic::FileError { .. }
         | Topic::WindowInput(_)
         | Topic::Commands
-        | Topic::Terminals => Sender::Watcher,
+        | Topic::Terminals
+        | Topic::OtherSessions => Sender::Watcher,
         Topic::Saves { .. } => Sender::HostedTool,
     }
 }

@@ -21,12 +21,6 @@ pub fn outlasting_outage(message: &str) -> String {
     message.replace(OFFLINE, "not done, because apexd was disconnected")
 }
 
-/// Returns whether a message sends the user to the window with recovered text.
-#[must_use]
-pub fn mentions_recovered(message: &str) -> bool {
-    message.contains("+Recovered")
-}
-
 /// Returns whether a line of a tool's request is for a permission that it can do without.
 #[must_use]
 pub fn is_optional_permission(line: &str) -> bool {

@@ -119,6 +119,8 @@ pub struct Authority {
     mirrors: Mirrors,
     durability: Durability,
     reservations: Reservations,
+    /// Added to the first counter of each attachment.
+    counter_offset: u64,
     hash_marks: HashMarks,
     /// The last entry of each shard that has gone to the journal and the followers.
     published: MruMap<Shard, Seq>,
@@ -165,11 +167,23 @@ impl Authority {
             mirrors: Mirrors::default(),
             durability: Durability::after(Place::default()),
             reservations: Reservations::new(),
+            counter_offset: 0,
             hash_marks: HashMarks::default(),
             published: MruMap::new(),
             retention: (limits::KEPT_COUNT_MAX, limits::KEPT_LEN_MAX),
             hash_queries: HashQueries::default(),
         }
+    }
+
+    /// Starts all counters at a number that depends on the session, so that the ids of its windows
+    /// and buffers are almost certainly not in use in another session.
+    pub fn offset_ids(&mut self) {
+        // Each process keeps at least half of its range of counters.
+        const OFFSET_MAX: u64 = limits::COUNTER_STRIDE / 2;
+
+        let (_, random) = self.genesis.session.0.as_u64_pair();
+        self.counter_offset = random % OFFSET_MAX;
+        self.node.skip_to(self.counter_offset);
     }
 
     /// Returns the daemon's node.

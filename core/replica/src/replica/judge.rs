@@ -197,11 +197,11 @@ pub(crate) fn shard_of(node: &Node, change: &Change) -> Shard {
 #[must_use]
 pub(crate) fn shards_of(node: &Node, change: &Change) -> Vec<Shard> {
     let mut shards = vec![shard_of(node, change)];
-    if let Change::Close(id) = change
-        && let Some(window) = node.state().window(*id)
+    if let Some(id) = change.closed_window()
+        && let Some(window) = node.state().window(id)
     {
-        shards.extend([Shard::Window(*id), Shard::Buffer(window.tag)]);
-        let body = node.state().buffer_of(ViewId::Body(*id));
+        shards.extend([Shard::Window(id), Shard::Buffer(window.tag)]);
+        let body = node.state().buffer_of(ViewId::Body(id));
         // A terminal's text has no shard.
         let body = body.filter(|it| node.state().term(it.term()).is_none());
         shards.extend(body.map(Shard::Buffer));
@@ -377,7 +377,7 @@ fn apply_change(
                 .map_err(refused)?;
             Ok(result_for(node, None, Some(*window)))
         }
-        Change::Close(window) => close(node, *window),
+        Change::Close(window) | Change::Surrender(window, _) => close(node, *window),
         Change::Saved { buffer, saved } => {
             node.append_buffer(*buffer, BufferOp::Saved(saved.clone()))
                 .map_err(refused)?;
@@ -603,7 +603,7 @@ fn board(node: &mut Node, name: &str, text: &str, placement: Placement) -> Resul
 
 /// Checks that a window can be closed without discarding changes.
 fn check_close(node: &Node, change: &Change) -> Result<(), Refusal> {
-    let Change::Close(window) = change else {
+    let Some(window) = &change.closed_window() else {
         return Ok(());
     };
     windows::check_closing(node, *window).map_err(refused)?;
@@ -621,7 +621,10 @@ fn check_close(node: &Node, change: &Change) -> Result<(), Refusal> {
     }
     let is_shared = body.is_some_and(|body| node.state().own_windows_of(body).nth(1).is_some());
     let body = body.and_then(|body| node.state().buffer(body));
-    if body.is_some_and(Buffer::is_unsaved) && !is_shared && !node.state().is_side(*window) {
+    let is_copied = matches!(change, Change::Surrender(_, version)
+        if body.is_some_and(|body| body.version() == *version));
+    let is_kept = is_shared || is_copied;
+    if body.is_some_and(Buffer::is_unsaved) && !is_kept && !node.state().is_side(*window) {
         let words = "the window's buffer is modified";
         return Err(Refusal::Refused(String::from(words)));
     }
@@ -649,5 +652,5 @@ fn unload(node: &mut Node, id: BufferId) -> Result<(), NodeError> {
 }
 
 fn is_closing(change: &Change) -> bool {
-    matches!(change, Change::Close(_))
+    change.closed_window().is_some()
 }

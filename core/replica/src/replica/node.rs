@@ -238,6 +238,11 @@ impl Node {
         self.next_counter
     }
 
+    /// Issues no id with a counter below this one.
+    pub(super) fn skip_to(&mut self, counter: u64) {
+        self.next_counter = self.next_counter.max(counter);
+    }
+
     pub(super) fn alloc(&mut self) -> u64 {
         let id = self.attachment.prefix(self.next_counter);
         self.next_counter += 1;

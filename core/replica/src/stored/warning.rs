@@ -18,6 +18,8 @@ pub enum Warning {
     History,
     /// Some tools are not ready yet.
     Compiling,
+    /// Several projects share the session.
+    SharedSession,
 }
 
 impl Warning {
@@ -29,6 +31,10 @@ impl Warning {
             Self::ProjectSettings => (".apex/settings.toml: ", ""),
             Self::History => ("file history: ", ""),
             Self::Compiling => ("compiling tools for their first use: ", ""),
+            Self::SharedSession => (
+                "several projects share this session: ",
+                "; run `Separate` to give each its own",
+            ),
             Self::Quarantine => (
                 "",
                 " (move or delete that directory to dismiss this warning)",

@@ -1,22 +1,26 @@
 //! The way to the daemon's own task, which knows the sessions and the tool host.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use apex_replica::ids::SessionId;
+use apex_replica::journal::Checkpoint;
+use apex_replica::protocol::projects::{SessionQuery, SessionUsage};
 use apex_replica::protocol::request::{DaemonRequest, TypedDaemonRequest};
 use apex_replica::protocol::succession::Stakes;
 use apex_replica::protocol::typed::{AnswerCodec, Confirmed, Lines};
 use apex_replica::protocol::{Answer, ErrorCode, ErrorMessage, SessionName};
-use tokio::sync::{Semaphore, mpsc, oneshot};
+use tokio::sync::{Semaphore, mpsc, oneshot, watch};
 
 use super::reply::{Reply, Response};
-use super::session::{ConnectionIds, Move, SessionHandle};
+use super::session::{self, ConnectionIds, Move, SessionHandle};
+use crate::choice::Located;
 use crate::config::VIEWER_COUNT_MAX;
 use crate::storage::files::{self, paths};
 use crate::tasks;
 use crate::terminal::{Holders, Routes};
 use crate::trust::TrustStore;
-use crate::{environment, locate};
+use crate::{environment, locate, separation};
 
 /// The most inputs that wait for the daemon.
 pub(crate) const QUEUE_COUNT_MAX: usize = 256;
@@ -29,8 +33,22 @@ pub(crate) enum Input {
     Stakes(oneshot::Sender<Vec<oneshot::Receiver<Stakes>>>),
     /// Subscribes to the list of sessions.
     Subscribe(Reply),
+    /// Subscribes a client of this session to the unsaved buffers of the others.
+    SubscribeToOthers(SessionId, Reply),
+    /// Asks for `main`, if it exists and no project has taken it.
+    FreeMain(oneshot::Sender<Option<SessionHandle>>),
+    /// Chooses a session. The roots are those of the projects that a free `main` has windows of.
+    Choose(Reply, Box<Located>, Vec<String>),
     /// A session has renamed a file or directory, which the others may have open.
     FileMoved(SessionId, Move),
+}
+
+/// The state of a running session, as far as it concerns the UIs of the others.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Occupancy {
+    pub(crate) has_ui: bool,
+    /// The names of its unsaved buffers.
+    pub(crate) unsaved: Vec<String>,
 }
 
 pub(crate) type Found = Result<SessionHandle, ErrorMessage>;
@@ -49,6 +67,8 @@ pub(crate) struct DaemonHandle {
     pub(crate) connections: ConnectionIds,
     pub(crate) environments: environment::Registry,
     pub(crate) routes: Routes,
+    /// Each session keeps its own entry up to date.
+    pub(crate) occupancies: watch::Sender<BTreeMap<SessionId, Occupancy>>,
     /// One permit for each viewer that may connect.
     pub(crate) viewers: Arc<Semaphore>,
     pub(crate) trust: Option<TrustStore>,
@@ -65,6 +85,7 @@ impl DaemonHandle {
             connections: ConnectionIds::default(),
             environments: environment::Registry::default(),
             routes: Routes::default(),
+            occupancies: watch::Sender::default(),
             viewers: Arc::new(Semaphore::new(VIEWER_COUNT_MAX)),
             trust: None,
             holders: None,
@@ -106,6 +127,7 @@ impl DaemonHandle {
                 let codec = TypedDaemonRequest::find_project();
                 blocking(move || codec.encode(&locate::project(&directory))).await
             }
+            DaemonRequest::ChooseSession(query) => return self.choose(reply, query).await,
             DaemonRequest::ListTrust => {
                 lines(TypedDaemonRequest::list_trust(), move || Ok(trust?.list()?)).await
             }
@@ -149,6 +171,28 @@ impl DaemonHandle {
         reply.send(answer);
     }
 
+    /// Does the part of a choice that may wait for the disk or for a session.
+    async fn choose(&self, reply: Reply, query: SessionQuery) {
+        let free_main = match query.usage {
+            SessionUsage::Existing => None,
+            SessionUsage::Open | SessionUsage::OpenFolder => self.copy_free_main().await,
+        };
+        let looking = tasks::run_blocking(move || {
+            let tenants = free_main.map(|main| separation::projects_in(&main.state));
+            (Box::new(Located::new(query)), tenants.unwrap_or_default())
+        });
+        match looking.await {
+            Ok((located, tenants)) => self.send(Input::Choose(reply, located, tenants)).await,
+            Err(error) => reply.send(Err(ErrorMessage::new(ErrorCode::System, error.to_string()))),
+        }
+    }
+
+    async fn copy_free_main(&self) -> Option<Box<Checkpoint>> {
+        let (reply, main) = oneshot::channel();
+        self.send(Input::FreeMain(reply)).await;
+        main.await.ok()??.ask(session::Input::Checkpoint).await.ok()
+    }
+
     /// Tells the other sessions of a rename. They learn of several in the order of these calls.
     pub(crate) fn announce_move(&self, session: SessionId, moved: Move) {
         if let Err(error) = self.inputs.try_send(Input::FileMoved(session, moved)) {
@@ -157,8 +201,9 @@ impl DaemonHandle {
     }
 
     pub(crate) async fn send(&self, input: Input) {
-        if let Err(mpsc::error::SendError(Input::Request(reply, _) | Input::Subscribe(reply))) =
-            self.inputs.send(input).await
+        if let Err(mpsc::error::SendError(input)) = self.inputs.send(input).await
+            && let Input::Request(reply, _) | Input::Subscribe(reply) | Input::Choose(reply, ..) =
+                input
         {
             reply.send(Err(stopping()));
         }

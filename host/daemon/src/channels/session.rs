@@ -5,7 +5,8 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::mpsc::SyncSender;
 
-use apex_replica::ids::{ConnectionId, Millis, SessionId};
+use apex_replica::ids::{ConnectionId, Millis, SessionId, Version, WindowId};
+use apex_replica::journal::Checkpoint;
 use apex_replica::model::state::State;
 use apex_replica::protocol::request::Request;
 use apex_replica::protocol::succession::Stakes;
@@ -50,6 +51,12 @@ pub enum Input {
     /// Another session has renamed a file or directory.
     FileMoved(Move),
     Rename(String),
+    /// The session is now that of the projects with these roots, or of none.
+    Assign(Vec<String>),
+    /// Asks for a copy of the whole session, without its private text.
+    Checkpoint(oneshot::Sender<Box<Checkpoint>>),
+    /// Another session has taken these windows, with their texts at these versions.
+    Surrender(Vec<(WindowId, Version)>),
     Stop(Stop),
 }
 

@@ -57,6 +57,10 @@ pub enum ToolHostMessage {
     Snapshot(SessionSnapshot),
     /// The entries that follow the snapshot.
     Records(SessionRecords),
+    /// Nobody has used a session for a while. Its tools stop, unless one of them is at work.
+    SessionUnused(SessionId),
+    /// A session is in use again, so the tools that have stopped return.
+    SessionUsed(SessionId),
     /// A session has stopped, which closes its connections.
     SessionClosed {
         /// The session that stopped.

@@ -1,5 +1,7 @@
 //! The daemon's own task: it accepts connections, starts and stops sessions, and exits cleanly.
 
+mod projects;
+mod restoring;
 mod state_watch;
 
 use std::collections::BTreeMap;
@@ -8,10 +10,10 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use apex_replica::ids::{Millis, SessionId};
+use apex_replica::protocol::projects::MAIN_SESSION;
 use apex_replica::protocol::request::{DaemonRequest, TypedDaemonRequest};
 use apex_replica::protocol::{Answer, DaemonStatus, ErrorCode, ErrorMessage, Figures, SessionName};
 use apex_replica::replica::authority::Authority;
-use apex_replica::sort::Sort;
 use tokio::sync::mpsc;
 use tokio::task::{JoinError, JoinSet};
 use tokio::time::{sleep_until, timeout};
@@ -21,6 +23,7 @@ use super::catalogue;
 use super::connection::{self, BUILD};
 use super::gate::Gate;
 use super::import;
+use super::neighbours::Neighbours;
 use super::sessions::Sessions;
 use super::settings_file;
 use super::socket::{Accepted, Listener};
@@ -31,10 +34,10 @@ use crate::channels::tool_host::{ToolHandle, ToolHostMessage};
 use crate::clock::Clock;
 use crate::config::{END_WAIT_MS, Paths, SOCKET_CHECK_MS, SOCKET_RETRY_MS};
 use crate::project::file_watch::FileWatch;
+use crate::separation::{Offshoot, Part};
 use crate::session::{self, Failure, Origin};
-use crate::storage::journal::quarantine::Quarantine;
-use crate::storage::journal::restore::{Restored, restore};
-use crate::storage::{files, journal};
+use crate::storage::files;
+use crate::storage::projects::Roots;
 use crate::tasks;
 use crate::terminal::Holders;
 use crate::trust::TrustStore;
@@ -63,6 +66,10 @@ enum Finished {
     Read(Reply, Option<String>, Result<Box<Authority>, ErrorMessage>),
     /// An imported session's journal has started, or has failed to.
     Journaled(Reply, SessionId, bool),
+    /// The projects that share a session have been copied.
+    Copied(Reply, Result<Vec<Part>, ErrorMessage>),
+    /// The journals of those copies have started, or one has failed to.
+    Separated(Reply, Vec<Offshoot>, bool),
 }
 
 struct Daemon {
@@ -72,6 +79,10 @@ struct Daemon {
     clock: Clock,
     handle: DaemonHandle,
     sessions: Sessions,
+    roots: Roots,
+    are_roots_stored: bool,
+    is_separating: bool,
+    neighbours: Neighbours,
     tasks: JoinSet<Finished>,
     connections: JoinSet<()>,
     /// Since when there has been no connection, and no session is known to have been active.
@@ -130,14 +141,17 @@ async fn serve(
         clock,
         handle,
         sessions: Sessions::default(),
+        roots: Roots::new(),
+        are_roots_stored: true,
+        is_separating: false,
+        neighbours: Neighbours::default(),
         tasks: JoinSet::new(),
         connections: JoinSet::new(),
         idle_since: None,
         next_check: clock.now().after(SOCKET_CHECK_MS),
         unreadable: BTreeMap::new(),
     };
-    let journals = journal::list(&daemon.config.paths.sessions());
-    daemon.restore(journals).await;
+    daemon.find_sessions().await;
     daemon.run(&mut inputs, shutdown).await;
     drop(inputs);
     daemon.config.paths.unpublish();
@@ -148,7 +162,11 @@ impl Daemon {
     /// Handles events until `shutdown` is done or the daemon has been idle for long enough.
     async fn run(&mut self, inputs: &mut mpsc::Receiver<Input>, shutdown: impl Future) {
         tokio::pin!(shutdown);
+        let mut occupancies = self.handle.occupancies.subscribe();
         loop {
+            self.store_roots().await;
+            self.neighbours.update(&occupancies.borrow_and_update());
+            self.neighbours.publish(&self.sessions, &self.roots);
             self.note_idle();
             let idle_end = self.idle_end();
             let idle_at = self.clock.instant_of(idle_end.unwrap_or_default());
@@ -160,7 +178,8 @@ impl Daemon {
             tokio::select! {
                 _ = &mut shutdown => return,
                 accepted = accepting => self.accept(accepted),
-                Some(input) = inputs.recv() => self.input(input),
+                Some(input) = inputs.recv() => self.input(input).await,
+                Ok(()) = occupancies.changed() => {}
                 Some(_) = self.connections.join_next() => {}
                 Some(Ok(result)) = self.tasks.join_next() => self.finished(result).await,
                 () = sleep_until(check_at) => self.check_socket(),
@@ -236,7 +255,8 @@ impl Daemon {
         }
     }
 
-    fn input(&mut self, input: Input) {
+    async fn input(&mut self, input: Input) {
+        self.wake_addressee(&input).await;
         match input {
             Input::Find(name, if_missing, reply) => {
                 let found = match (self.sessions.find(&name), name, if_missing) {
@@ -258,6 +278,13 @@ impl Daemon {
                 drop(reply.send(answers.collect()));
             }
             Input::Subscribe(reply) => self.sessions.subscribe(reply),
+            Input::SubscribeToOthers(session, reply) => self.neighbours.subscribe(session, reply),
+            Input::FreeMain(reply) => drop(reply.send(self.free_main())),
+            Input::Choose(reply, located, tenants) => {
+                let chosen = self.choose(&located, tenants);
+                let answer = TypedDaemonRequest::choose_session();
+                reply.send(chosen.and_then(|chosen| answer.encode(&chosen)));
+            }
             Input::Request(reply, request) => {
                 if let Err(error) = self.request(&reply, request) {
                     reply.send(Err(error));
@@ -270,13 +297,8 @@ impl Daemon {
     fn request(&mut self, reply: &Reply, request: DaemonRequest) -> Result<(), ErrorMessage> {
         let tools = self.config.tools.clone();
         match request {
-            DaemonRequest::ListSessions => {
-                let statuses = self.sessions.statuses(self.clock);
-                answer_later(reply, async {
-                    let infos = statuses.await.into_iter().map(|status| status.info);
-                    TypedDaemonRequest::list_sessions().encode(&infos.collect())
-                });
-            }
+            DaemonRequest::ListSessions => answer_later(reply, self.list()),
+            DaemonRequest::SeparateProjects => self.begin_separation(reply.clone())?,
             DaemonRequest::CreateSession(label) if self.sessions.has_label(&label) => {
                 let message =
                     format!("session {label} already exists; `apex --session {label}` joins it");
@@ -286,7 +308,15 @@ impl Daemon {
                 reply.send(self.create(label).map(|_| Answer::Done));
             }
             DaemonRequest::RenameSession(old, new) => {
-                reply.send(self.sessions.rename(old, new).map(|()| Answer::Done));
+                let main = self.sessions.labelled(MAIN_SESSION);
+                self.sessions.rename(old, new)?;
+                // Renaming `main` sets it aside, and its project starts afresh.
+                if let Some(main) = main
+                    && !self.sessions.has_label(MAIN_SESSION)
+                {
+                    self.assign(main, Vec::new());
+                }
+                reply.send(Ok(Answer::Done));
             }
             DaemonRequest::DeleteSession(label) => {
                 let session = self.sessions.find(&SessionName::Label(label))?;
@@ -339,10 +369,32 @@ impl Daemon {
         Ok(self.start(session::new_authority(label.clone()), Origin::New, label))
     }
 
+    fn list(&self) -> impl Future<Output = Response> + use<> {
+        let statuses = self.sessions.statuses(self.clock);
+        let roots = self.roots.clone();
+        let recencies = self.neighbours.recencies.clone();
+        async move {
+            let mut all = Vec::from_iter(statuses.await.into_iter().map(|status| status.info));
+            for info in &mut all {
+                let assigned = roots.get(&info.id).and_then(|roots| roots.first().cloned());
+                info.project = assigned.or(info.project.take());
+                info.recency = recencies.get(&info.id).copied().unwrap_or(0);
+            }
+            TypedDaemonRequest::list_sessions().encode(&all)
+        }
+    }
+
     fn start(&mut self, authority: Authority, origin: Origin, label: String) -> SessionHandle {
+        self.start_with(authority, origin, label, self.session_config())
+    }
+
+    fn session_config(&self) -> session::Config {
         let paths = &self.config.paths;
-        let config = session::Config {
+        session::Config {
+            home: files::name_of(&paths.home_dir),
             directory: files::name_of(&paths.home_dir),
+            is_assigned: false,
+            defers_tools: false,
             settings_path: paths.settings(),
             rescue_dirs: paths.rescued(),
             filters_dir: paths.filters(),
@@ -352,7 +404,16 @@ impl Daemon {
             clock: self.clock,
             daemon: self.handle.clone(),
             tools: self.config.tools.clone(),
-        };
+        }
+    }
+
+    fn start_with(
+        &mut self,
+        authority: Authority,
+        origin: Origin,
+        label: String,
+        config: session::Config,
+    ) -> SessionHandle {
         let (handle, task) = session::spawn(authority, origin, config);
         let id = handle.id;
         self.sessions.add(handle.clone(), label, self.clock.now());
@@ -361,61 +422,11 @@ impl Daemon {
         handle
     }
 
-    /// Restores the sessions in these journal directories.
-    async fn restore(&mut self, dirs: Vec<PathBuf>) {
-        let spawn = |dir: &PathBuf| {
-            let (dir, quarantine, now) = (dir.clone(), self.quarantine(), self.clock.now());
-            tasks::run_blocking(move || restore(&dir, &quarantine, now))
-        };
-        let tasks: Vec<_> = dirs.iter().map(spawn).collect();
-        let mut sessions: Vec<Restored> = Vec::new();
-        for (dir, task) in dirs.into_iter().zip(tasks) {
-            match task.await {
-                Ok(Ok(restored)) => sessions.extend(restored),
-                Ok(Err(error)) => self.note_unreadable(dir, &error.to_string()),
-                Err(_) => self.note_unreadable(dir, "internal error"),
-            }
-        }
-        // A session that lost a rename must not take the label of an intact one.
-        sessions.order_by_key(|restored| restored.is_incomplete);
-        // Sessions start only now, so that each one shows the warnings about all of them.
-        for restored in sessions {
-            let old = restored.authority.node().state().meta().label.clone();
-            let label = self.sessions.unused_label(&old);
-            let origin = Origin::Restored(restored.next_number, Box::new(restored.journal));
-            let session = self.start(restored.authority, origin, label.clone());
-            if label != old {
-                session.post(queue::Input::Rename(label));
-            }
-        }
-    }
-
-    fn note_unreadable(&mut self, dir: PathBuf, cause: &str) {
-        let warning = format!(
-            "cannot restore the session in {}: {cause}; it is left as it is, so fix the cause and \
-             restart apexd",
-            dir.display()
-        );
-        tracing::error!("{warning}");
-        self.unreadable.insert(dir, warning);
-    }
-
-    fn quarantine(&self) -> Quarantine {
-        Quarantine::beside(&self.config.paths.sessions())
-    }
-
-    /// Returns the warnings about damaged state that the user has not removed yet.
-    fn warnings(&self) -> Vec<String> {
-        let mut warnings = self.quarantine().warnings();
-        let unreadable = self.unreadable.iter().filter(|(dir, _)| dir.exists());
-        warnings.extend(unreadable.map(|(_, warning)| warning.clone()));
-        warnings
-    }
-
     /// Has each session check that its journal still exists.
     async fn check_journals(&mut self) {
         self.state_watch.renew().await;
         self.config.paths.publish();
+        self.are_roots_stored &= self.roots.is_empty();
         for session in self.sessions.handles() {
             drop(session.ask(queue::Input::VerifyJournal));
         }
@@ -447,6 +458,10 @@ impl Daemon {
     async fn finished(&mut self, result: Finished) {
         match result {
             Finished::Session(id, result) => self.session_stopped(id, result).await,
+            Finished::Copied(reply, parts) => self.start_offshoots(reply, parts),
+            Finished::Separated(reply, all, is_stored) => {
+                self.end_separation(&reply, all, is_stored);
+            }
             Finished::Read(reply, _, Err(error)) => reply.send(Err(error)),
             Finished::Read(reply, label, Ok(authority)) => {
                 let old = &authority.node().state().meta().label;
@@ -471,6 +486,9 @@ impl Daemon {
 
     async fn session_stopped(&mut self, id: SessionId, result: Result<Option<Failure>, JoinError>) {
         let removed = self.sessions.remove(id);
+        self.handle
+            .occupancies
+            .send_modify(|all| drop(all.remove(&id)));
         let session = removed.as_ref().map_or("", |removed| &removed.label);
         match result {
             Ok(None) => return tracing::info!(session, %id, "session closed"),
@@ -484,6 +502,7 @@ impl Daemon {
             let dir = self.config.paths.sessions().join(id.to_string());
             self.restore(vec![dir]).await;
         }
+        self.forget_lost_roots();
     }
 
     /// Deletes a session, and sends `answer` once it has stopped.
@@ -493,6 +512,9 @@ impl Daemon {
             let reason = ErrorMessage::new(ErrorCode::NotFound, message);
             stop(&removed.handle, reason, true)
         });
+        if self.roots.contains_key(&id) {
+            self.assign(id, Vec::new());
+        }
         answer_later(reply, async {
             if let Some(stopped) = stopped {
                 stopped.await;

@@ -1,10 +1,12 @@
-//! The daemon's table of running sessions, and the clients that subscribe to it.
+//! The daemon's table of sessions, and the clients that subscribe to it.
 
 use apex_replica::ids::{Millis, SessionId};
 use apex_replica::limits;
 use apex_replica::model::registry::{Registry, RegistryOp};
 use apex_replica::protocol::event::{Event, Topic};
-use apex_replica::protocol::{ErrorCode, ErrorMessage, SessionName};
+use apex_replica::protocol::{
+    ErrorCode, ErrorMessage, Latencies, SessionFigures, SessionInfo, SessionName,
+};
 use apex_replica::small_map::SmallMap;
 use apex_replica::sort::Sort;
 use apex_replica::timeouts::Deadline;
@@ -15,6 +17,7 @@ use crate::channels::session::{Input, SessionHandle, Status};
 use crate::channels::subscriptions::Subscriptions;
 use crate::clock::Clock;
 use crate::config::INFO_WAIT_MS;
+use crate::storage::summary::Summary;
 
 #[derive(Debug, Default)]
 pub(super) struct Sessions {
@@ -22,6 +25,8 @@ pub(super) struct Sessions {
     registry: Registry,
     /// Each session's handle, and when it started.
     running: SmallMap<SessionId, (SessionHandle, Millis)>,
+    /// The sessions of projects that have not been needed since the daemon started.
+    dormant: SmallMap<SessionId, Summary>,
     subscriptions: Subscriptions,
 }
 
@@ -34,7 +39,42 @@ pub(super) struct Removed {
 
 impl Sessions {
     pub(super) fn count(&self) -> usize {
-        self.running.len()
+        self.running.len() + self.dormant.len()
+    }
+
+    pub(super) fn dormant(&self) -> impl Iterator<Item = &Summary> {
+        self.dormant.values()
+    }
+
+    pub(super) fn labelled(&self, label: &str) -> Option<SessionId> {
+        self.registry.labelled(label)
+    }
+
+    pub(super) fn exists(&self, session: SessionId) -> bool {
+        self.registry.label(session).is_some()
+    }
+
+    /// Returns the session with this name, if it has to be restored before it can be used.
+    pub(super) fn find_dormant(&self, name: &SessionName) -> Option<SessionId> {
+        let id = match name {
+            SessionName::Id(id) => *id,
+            SessionName::Label(label) => self.labelled(label)?,
+        };
+        self.dormant.contains_key(&id).then_some(id)
+    }
+
+    pub(super) fn add_dormant(&mut self, summary: Summary) {
+        let session = summary.id;
+        let label = summary.label.clone();
+        self.dormant.insert(session, summary);
+        self.record(RegistryOp::SessionNew { session, label });
+    }
+
+    /// Removes a session that is still dormant after an attempt to restore it.
+    pub(super) fn abandon_dormant(&mut self, session: SessionId) {
+        if self.dormant.remove(&session).is_some() {
+            self.record(RegistryOp::SessionDel(session));
+        }
     }
 
     pub(super) fn handles(&self) -> impl Iterator<Item = &SessionHandle> {
@@ -90,7 +130,9 @@ impl Sessions {
         let session = handle.id;
         tracing::info!(session = label, id = %session, "session started");
         self.running.insert(session, (handle, now));
-        self.record(RegistryOp::SessionNew { session, label });
+        if self.dormant.remove(&session).is_none() {
+            self.record(RegistryOp::SessionNew { session, label });
+        }
     }
 
     pub(super) fn rename(&mut self, old: String, label: String) -> Result<(), ErrorMessage> {
@@ -119,8 +161,8 @@ impl Sessions {
     pub(super) fn statuses(&self, clock: Clock) -> impl Future<Output = Vec<Status>> + use<> {
         let answers: Vec<_> = self.handles().map(|it| it.ask(Input::Status)).collect();
         let deadline = clock.instant_of(clock.now().after(Deadline::Answer.scale(INFO_WAIT_MS)));
+        let mut statuses = Vec::from_iter(self.dormant().map(status_of_dormant));
         async move {
-            let mut statuses = Vec::new();
             for answer in answers {
                 statuses.extend(timeout_at(deadline, answer).await.into_iter().flatten());
             }
@@ -157,5 +199,29 @@ impl Sessions {
             let message = "the client fell behind on session list updates; request the list again";
             peer.close(ErrorMessage::new(ErrorCode::Limit, message));
         }
+    }
+}
+
+fn status_of_dormant(summary: &Summary) -> Status {
+    Status {
+        info: SessionInfo {
+            id: summary.id,
+            label: summary.label.clone(),
+            attachments: Vec::new(),
+            windows: summary.window_count,
+            modified: summary.modified.clone(),
+            project: None,
+            recency: 0,
+        },
+        statistics: SessionFigures {
+            id: summary.id,
+            label: summary.label.clone(),
+            attachments: Vec::new(),
+            commands: 0,
+            journal_len: summary.journal_len,
+            written: Latencies::default(),
+            synced: Latencies::default(),
+        },
+        active_at: Millis::default(),
     }
 }

@@ -58,6 +58,12 @@ impl Clients {
         self.connected.insert(connection, client);
     }
 
+    /// Returns whether a UI or a script is connected, as opposed to a tool in the daemon.
+    pub(super) fn has_socket(&self) -> bool {
+        let mut all = self.connected.values();
+        all.any(|client| client.peer.socket().is_some())
+    }
+
     pub(super) fn peer(&self, connection: ConnectionId) -> Option<&Peer> {
         self.connected.get(&connection).map(|client| &client.peer)
     }

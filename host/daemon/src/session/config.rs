@@ -20,8 +20,14 @@ pub(crate) enum Origin {
 
 #[derive(Debug)]
 pub(crate) struct Config {
-    /// The user's home directory, which a new session's first window lists.
+    /// The user's home directory.
+    pub(crate) home: String,
+    /// The directory that a new session's first window lists.
     pub(crate) directory: String,
+    /// Whether it is a project's session.
+    pub(crate) is_assigned: bool,
+    /// Whether its tools start only with its first client.
+    pub(crate) defers_tools: bool,
     pub(crate) settings_path: PathBuf,
     /// Where unsaved text goes if the session stops without a journal: the first that has room.
     pub(crate) rescue_dirs: [PathBuf; 2],

@@ -24,7 +24,7 @@ pub(crate) fn new_authority(label: String) -> Authority {
 
 /// Tells clients what `~` means. A stored session may come from another machine.
 pub(super) fn record_home(ctx: &mut Context, config: &Config) {
-    let home = config.directory.as_str();
+    let home = config.home.as_str();
     if HOME_DIRECTORY.get(ctx.state().meta()) != Some(home) {
         ctx.append_meta(HOME_DIRECTORY.set(home).into());
     }

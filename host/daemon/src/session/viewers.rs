@@ -24,6 +24,10 @@ pub(super) struct Viewers {
 }
 
 impl Viewers {
+    pub(super) fn is_empty(&self) -> bool {
+        self.queues.is_empty()
+    }
+
     pub(super) fn request(
         &mut self,
         ctx: &mut Context,

@@ -199,7 +199,9 @@ impl<'a> Actor<'a> {
         }
         let mut worker = started?;
         config.set_phase(Phase::Running, std::mem::take(&mut self.note));
-        let end = worker.run().await?;
+        let end = worker.run().await;
+        config.status.is_at_work.store(false, Ordering::Relaxed);
+        let end = end?;
         if matches!(end, End::Idle) {
             let (saved, port) = worker.retire().await;
             *inherited = saved;

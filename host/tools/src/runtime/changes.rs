@@ -349,7 +349,7 @@ const fn kind(change: &Change) -> &'static str {
         Change::Open { .. } | Change::OpenBeside { .. } => "open",
         Change::Put { .. } => "put",
         Change::GetIfClean(_) => "get-if-clean",
-        Change::Close(_) => "close",
+        Change::Close(_) | Change::Surrender(..) => "close",
         Change::Look { .. } => "look",
         Change::Saved { .. } => "saved",
         Change::Name { .. } => "name",

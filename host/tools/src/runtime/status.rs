@@ -1,6 +1,6 @@
 //! The phase and statistics of one tool in one session. Its actor writes them, for `apex tools`.
 
-use std::sync::atomic::AtomicU64;
+use std::sync::atomic::{AtomicBool, AtomicU64};
 use std::sync::{Arc, Mutex, OnceLock};
 
 use apex_daemon::lock::lock;
@@ -36,6 +36,8 @@ pub(super) struct Status {
     /// With a note on what happened and what comes next.
     phase: Mutex<(Phase, String)>,
     pub(super) attachment: OnceLock<AttachmentId>,
+    /// Whether stopping it would interrupt a command or a program.
+    pub(super) is_at_work: AtomicBool,
     pub(super) restarts: AtomicU64,
     pub(super) calls: AtomicU64,
     /// The entries delivered to the tool.

@@ -433,6 +433,8 @@ impl Supervisor {
             ToolHostMessage::SessionOpened(opened) => self.runner.open(opened),
             ToolHostMessage::Snapshot(snapshot) => self.runner.reset(snapshot),
             ToolHostMessage::SessionClosed { session } => self.runner.close(session),
+            ToolHostMessage::SessionUnused(session) => self.runner.suspend(session),
+            ToolHostMessage::SessionUsed(session) => self.runner.resume(session),
             // Usage changes constantly, so this does not wait for a scan.
             ToolHostMessage::Loads { reply } => {
                 drop(reply.send(self.reports().map(|tool| tool.load()).collect()));

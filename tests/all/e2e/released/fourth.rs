@@ -31,11 +31,8 @@ fn check_vim_memory(home: &Home) {
     let mut peer = Peer::follow(home);
     let mut ui = Pty::apex(home, &["--keys", "vim"]);
     ui.wait_for("NORMAL");
-    ui.keys(" P");
-    ui.wait_for("this project");
-    ui.keys("list.txt\r");
+    ui.keys(":b list.txt\r");
     ui.wait_for("figs!");
-    ui.wait_gone("this project");
     ui.keys("gg'b@q");
     wait_text(&mut peer, Path::new(LIST), "figs!\npears\nplums!\n");
     ui.keys(&format!("\"apgg/{UP}\rx"));

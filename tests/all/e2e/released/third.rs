@@ -78,14 +78,9 @@ fn check_records(peer: &Peer) {
     assert_eq!(records::REDOES.at(REDONE).get(shared), Some(TYPED));
 }
 
-/// Starts a UI, and switches to the fixture's project, whose directory does not exist.
+/// Starts a UI outside any project. It shows the fixture's, whose directory does not exist.
 pub(super) fn open_project(home: &Home) -> Pty {
-    let mut ui = Pty::apex(home, &[]);
-    ui.keys("\x1bhr");
-    ui.wait_for("this project");
-    ui.keys("\r");
-    ui.wait_gone("this project");
-    ui
+    Pty::apex_of(home, &[], |command| command.cwd("/"))
 }
 
 pub(super) fn check_panes(ui: &Pty) {

@@ -32,6 +32,7 @@ fn start_in(home: &Home, project: &str, setup: &str) -> Pty {
 #[test]
 fn the_project_comes_first_then_the_leader_then_the_creator() {
     let home = Home::new();
+    home.share_one_session();
     for name in ["a/f", "a/.git/HEAD", "b/f", "c/f"] {
         write(&home, name, "text\n");
     }

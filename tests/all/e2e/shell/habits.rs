@@ -250,9 +250,9 @@ fn each_project_root_can_have_its_own_session() {
     write(
         &home,
         "../config/apex/settings.toml",
-        "session.per-project = true",
+        "session.per-project = false",
     );
-    assert_eq!(open("b/app", &[]), (2, true));
+    assert_eq!(open("b/app", &["--project"]), (2, true));
 }
 
 #[test]

@@ -11,6 +11,7 @@ use super::{FOLLOW, User, printer};
 #[test]
 fn the_most_specific_tool_wins_then_the_users_and_a_setting_overrides_both() {
     let user = User::new();
+    user.home.share_one_session();
     user.home.install("find");
     for name in [
         "b.lua",

@@ -286,6 +286,7 @@ fn idle_servers_of_the_same_project_make_room() {
 #[test]
 fn a_library_stays_with_the_project_that_led_to_it_after_any_restart() {
     let home = scripted::start("");
+    home.share_one_session();
     let library = home.files().join("library/c.x");
     fs::create_dir(library.parent().unwrap()).unwrap();
     fs::write(&library, SOURCE).unwrap();

@@ -93,6 +93,11 @@ fn it_reads_the_open_projects_and_nothing_else() {
     let read = format!("read {manifest}");
     project.check(&[(&read, ABSENT)]);
     project.home.ok(&["open", manifest]);
+    // It is open only in the session of its own project.
+    project.check(&[(&read, ABSENT)]);
+    exec(&project.home, "Cargo.toml", "Del");
+
+    project.home.ok(&["--session", "main", "open", manifest]);
     assert_has(&project.attempt(&read), "[package]");
     exec(&project.home, "Cargo.toml", "Del");
     project.check(&[(&read, ABSENT)]);

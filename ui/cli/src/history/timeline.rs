@@ -41,7 +41,7 @@ pub(super) struct Undo {
     #[command(flatten)]
     consent: Consent,
     #[command(flatten)]
-    project: Project,
+    pub(super) project: Project,
 }
 
 /// Does the rest of a take-back or a replacement that was interrupted.
@@ -52,7 +52,7 @@ pub(super) struct Finish {
     #[command(flatten)]
     consent: Consent,
     #[command(flatten)]
-    project: Project,
+    pub(super) project: Project,
 }
 
 #[derive(Debug, clap::Args)]

@@ -57,14 +57,35 @@ impl Handover {
 
     /// Gives the terminal the user's modes again.
     pub(crate) fn restore_terminal(&self) {
-        if let Ok(mut settings) = tcgetattr(stdin()) {
-            self.modes.apply(&mut settings);
-            tcsetattr(stdin(), OptionalActions::Now, &settings).ok();
-        }
+        self.modes.restore();
+    }
+}
+
+/// Keeps the terminal raw between the UIs of two sessions, so that it queues every key as it is.
+/// Dropping it restores the user's modes.
+#[derive(Debug)]
+pub(super) struct RawTerminal(Modes);
+
+impl RawTerminal {
+    pub(super) fn hold() -> io::Result<Self> {
+        make_raw().map(Self)
+    }
+}
+
+impl Drop for RawTerminal {
+    fn drop(&mut self) {
+        self.0.restore();
     }
 }
 
 impl Modes {
+    fn restore(&self) {
+        if let Ok(mut settings) = tcgetattr(stdin()) {
+            self.apply(&mut settings);
+            tcsetattr(stdin(), OptionalActions::Now, &settings).ok();
+        }
+    }
+
     fn of(settings: &Termios) -> Self {
         Self {
             input: settings.input_modes.bits().into(),

@@ -25,7 +25,7 @@ const RECONNECT_POLL: Duration = Duration::from_millis(100);
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
     /// The terminal's window number.
-    window: u64,
+    pub(super) window: u64,
     /// A regular expression. It also matches earlier output and the echo of typed text.
     pattern: Option<String>,
     /// Ignores the scrollback.

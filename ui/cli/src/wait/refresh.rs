@@ -24,7 +24,7 @@ pub(super) async fn run(
     context: &Context,
     place: &mut Place,
 ) -> Result<(), CliError> {
-    let id = match lookup::buffer(asker, context, &place.path).await {
+    let id = match lookup::in_session(asker, context, &place.path).await {
         Err(CliError::NoSession { .. } | CliError::NoBuffer(_)) => return Ok(()),
         found => found?.id,
     };

@@ -384,8 +384,8 @@ const TABLE: &[(&str, &[Row])] = &[
         call("recent-files", "Alt-Shift-R", "reopen a recent file", show_recent_files)
             .spare("Ctrl-Shift-T")
             .label("Recent files", "open recent, oldfiles, reopen closed file").menu("o", "Find"),
-        call("projects", "Alt-H R", "switch to another project, or any open file",
-            |ui, ws| { ui.overlays.dialogs.show_projects(ws); Ok(()) })
+        call("projects", "Alt-H R", "switch to another project",
+            |ui, ws| { ui.overlays.dialogs.show_sessions(ws, ""); Ok(()) })
             .label("Switch project", "open folder, open project, workspace, change directory, cd")
             .menu("P", "Find"),
         call("next-window", "Ctrl-PageDown", "go to the next open file",

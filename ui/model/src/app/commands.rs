@@ -39,11 +39,9 @@ impl Commands {
     ) -> Vec<Effect> {
         ws.placement.is_paused |= self.engine.is_busy_with(Kind::Layout);
         let asks_first = !ws.session.is_acme();
-        let elsewhere = ws.has_panes().then_some(&ws.geometry.panes.scope.elsewhere);
         let mut env = Env::client(&mut ws.session.client, ws.now);
         env.asks_first = asks_first;
         env.cursors = Some(&ws.pending.views);
-        env.elsewhere = elsewhere;
         env.causes = Some(&mut ws.causes);
         env.focus = ws.focus;
         env.selected = ws.selected;

@@ -256,6 +256,11 @@ pub struct Opening {
     pub vim_keys: Option<bool>,
     /// Terminal input that the UI of an earlier release could not deliver.
     pub unsent_keys: Vec<UnsentKeys>,
+    /// The keys that the user has typed since choosing this session in another.
+    pub typed_ahead: Vec<Input>,
+    /// Whether other sessions exist. The first keys then wait for the list of their unsaved
+    /// buffers, because one of those keys may quit.
+    pub has_neighbours: bool,
     /// The drafts from the recovery files of earlier UIs.
     pub(crate) drafts: Vec<(SessionId, Stored)>,
     /// The files that those UIs had promised to save after reconnecting.

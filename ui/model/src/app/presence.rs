@@ -95,17 +95,12 @@ pub(crate) fn summary(ws: &Workspace, has_room: bool) -> Option<String> {
     if let Some(followed) = ws.peers.followed() {
         return Some(format!("following {}", followed.name));
     }
-    let others = Vec::from_iter(
-        ws.peers
-            .others
-            .iter()
-            .filter(|it| !is_in_other_project(ws, it)),
-    );
+    let others = &ws.peers.others;
     if others.is_empty() || !has_room {
         return None;
     }
     let mut groups: SmallMap<String, Vec<&str>> = SmallMap::new();
-    for other in &others {
+    for other in others {
         let group = match place(ws, other) {
             _ if other.id.is_viewer() => " viewing".into(),
             Some(place) => format!(" in {}", shortened(&place, PLACE_WIDTH_MAX)),
@@ -122,11 +117,6 @@ pub(crate) fn summary(ws: &Workspace, has_room: bool) -> Option<String> {
     let room = usize::from(ws.geometry.size.width) * 2 / 5;
     let fitting = texts.into_iter().find(|text| text.width() <= room);
     Some(fitting.unwrap_or_else(|| format!("{} UIs", others.len() + 1)))
-}
-
-fn is_in_other_project(ws: &Workspace, other: &Participant) -> bool {
-    // A viewer can see this project at any time.
-    !other.id.is_viewer() && other.position.window.is_some_and(|it| ws.is_elsewhere(it))
 }
 
 /// Describes another UI for the list that `Follow` shows.

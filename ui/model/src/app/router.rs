@@ -161,6 +161,9 @@ impl Router {
         router.commands.is_remote = opening.is_remote;
         router.media.is_supported = opening.shows_media;
         router.gate.queue.cause(std::mem::take(&mut opening.inputs));
+        for key in std::mem::take(&mut opening.typed_ahead) {
+            router.gate.queue.push_typed(key);
+        }
         opening.complaint = opening
             .complaint
             .or_else(|| router.bindings.first_problem());
@@ -213,6 +216,13 @@ impl Router {
 
     /// Applies the keymap to an input, carries it out, and records what it meant.
     pub(super) fn press(&mut self, ws: &mut Workspace, input: &Input) -> Result {
+        if let Some(switch) = &mut self.overlays.dialogs.switch {
+            // A click was aimed at this session's screen.
+            switch
+                .keys
+                .extend(input.mouse_kind().is_none().then(|| input.clone()));
+            return Ok(());
+        }
         if self.bindings.is_in_sequence() {
             // The popup of next keys.
             self.overlays.pop();

@@ -37,35 +37,14 @@ pub(super) fn show(ws: &mut Workspace, window: WindowId) {
     reveal(ws, view, ws.dot(view).q0, Reveal::Quarter);
 }
 
-/// Goes to a project that the user has picked.
-pub(super) fn show_project(ws: &mut Workspace, root: &str) {
-    if ws.project() == Some(root) {
-        return;
-    }
-    home::enter(ws, root, root, false);
-    if !ws.has_panes() {
-        let all: Vec<_> = home::projects(ws).windows(root).collect();
-        let latest = ws.recent.find(|window| all.contains(&window));
-        if let Some(window) = latest.or(all.last().copied()) {
-            show(ws, window);
-        }
-    }
-}
-
-/// Makes a folder this UI's project. Returns the intent that lists it, unless it has windows.
-pub(super) fn open_project(ws: &mut Workspace, folder: &str) -> Option<Intent> {
+/// Makes a folder this UI's project without leaving the session. Returns the intent that lists it.
+pub(super) fn enter_folder(ws: &mut Workspace, folder: &str) -> Option<Intent> {
     let root = home::as_directory(folder);
-    show_project(ws, &root);
-    let is_empty = home::projects(ws).windows(&root).next().is_none();
-    is_empty.then(|| Intent::open(root.to_string(), String::new()))
-}
-
-/// Shows a window that the user has picked, in its own project.
-pub(super) fn show_in_project(ws: &mut Workspace, window: WindowId) {
-    if let Some(root) = home::other_project(ws, window).map(String::from) {
-        show_project(ws, &root);
+    if ws.project() == Some(&root) {
+        return None;
     }
-    show(ws, window);
+    home::set(ws, &root, &root);
+    Some(Intent::open(root.to_string(), String::new()))
 }
 
 /// Returns the focus to the body after a command was executed in `view`, if that is a tag.
@@ -169,10 +148,7 @@ pub(super) fn show_previous(ws: &mut Workspace) -> Result {
     let previous = ws.recent.find(|window| {
         let is_output = ws.has_panes() && panes.catalog.outputs.contains(&window);
         let is_panel = ws.kind(ViewId::Body(window)).is_docked();
-        buffer(window).is_some_and(|buffer| Some(buffer) != current)
-            && !is_output
-            && !is_panel
-            && !ws.is_elsewhere(window)
+        buffer(window).is_some_and(|buffer| Some(buffer) != current) && !is_output && !is_panel
     });
     match previous {
         Some(window) => {

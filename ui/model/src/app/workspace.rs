@@ -13,6 +13,7 @@ pub(super) mod hierarchy;
 pub(super) mod kind;
 pub(super) mod marked_rows;
 pub(super) mod moved_lines;
+pub(super) mod neighbours;
 pub(super) mod outlines;
 pub(super) mod pan;
 pub(super) mod peers;
@@ -63,6 +64,7 @@ use self::geometry::recent::RecentWindows;
 use self::hierarchy::{Hierarchies, Hierarchy};
 use self::kind::WindowKind;
 use self::marked_rows::MarkedRows;
+use self::neighbours::Neighbours;
 use self::outlines::Outlines;
 use self::peers::Peers;
 use self::placement::History;
@@ -114,6 +116,7 @@ pub(super) struct Workspace {
     pub(super) outlines: Outlines,
     pub(super) comparisons: Comparisons,
     pub(super) activities: Activities,
+    pub(super) neighbours: Neighbours,
     pub(super) causes: Causes,
     pub(super) binaries: Permits,
     pub(super) home: Option<Home>,
@@ -188,6 +191,7 @@ impl Workspace {
             outlines: Outlines::default(),
             comparisons: Comparisons::default(),
             activities: Activities::default(),
+            neighbours: Neighbours::default(),
             causes: Causes::default(),
             binaries: Permits::default(),
             home: None,
@@ -582,11 +586,6 @@ impl Workspace {
         Some(home.project.as_ref().unwrap_or(&home.directory))
     }
 
-    /// Returns whether a window is left out because it belongs to another project.
-    pub(super) fn is_elsewhere(&self, window: WindowId) -> bool {
-        self.geometry.panes.scope.elsewhere.contains(&window) && self.has_panes()
-    }
-
     /// Returns whether another UI that shares the session may be showing a window.
     pub(super) fn is_shown_elsewhere(&self, window: WindowId) -> bool {
         self.session.has_company() && self.peers.may_show(window)
@@ -734,16 +733,13 @@ impl Workspace {
         let exists = |view: &ViewId| node.state().buffer_of(*view).is_some();
         if !self.focus.as_ref().is_some_and(exists) {
             let was_closed = self.focus.is_some();
-            let is_here = |view: &ViewId| {
-                exists(view) && view.window().is_none_or(|it| !self.is_elsewhere(it))
-            };
-            let previous = self.recent.find(|window| is_here(&ViewId::Body(window)));
-            let caller = self.caller.resumed(node.state()).filter(is_here);
+            let previous = self.recent.find(|window| exists(&ViewId::Body(window)));
+            let caller = self.caller.resumed(node.state()).filter(exists);
             let closed = self.focus.and_then(ViewId::window);
             let panes = &self.geometry.panes;
             let terminal =
                 closed.and_then(|closed| panes.next_terminal(node.state(), closed, &self.recent));
-            self.focus = windows::focus_view(node).filter(is_here);
+            self.focus = windows::focus_view(node).filter(exists);
             self.focus_epoch += 1;
             self.last_window = self.last_window.or(self.focused_window());
 
@@ -780,7 +776,7 @@ impl Workspace {
         if next.is_none() && focus.is_some_and(|it| state.window(it).is_none()) {
             let previous = self.recent.find(|it| {
                 let is_ordinary = state.window(it).is_some() && !state.is_side(it);
-                is_ordinary && !self.is_elsewhere(it) || self.comparisons.has(it)
+                is_ordinary || self.comparisons.has(it)
             });
             next = previous.filter(|it| was_shown || state.is_side(*it));
             self.comparisons.update(node, next);

@@ -135,10 +135,8 @@ fn start(cx: &mut Context<'_>, call: &Call, is_forward: bool) -> Result {
     cx.env.require_lead()?;
     let view = cx.env.body(call.view)?;
     let is_output = cx.env.buffer(view)?.1.kind() == BufferKind::Scratch;
-    let elsewhere = cx.elsewhere();
-    let is_here = |list: &ViewId| list.window().is_none_or(|it| !elsewhere.contains(&it));
     let output = &cx.runtime.output;
-    let current = output.list.as_ref().map(|list| list.view).filter(is_here);
+    let current = output.list.as_ref().map(|list| list.view);
     let (quickfix, argument) = split_quickfix(&call.argument).unzip();
     let argument = argument.unwrap_or(&call.argument);
     let mut fresh = output.fresh(&cx.env);
@@ -150,7 +148,7 @@ fn start(cx: &mut Context<'_>, call: &Call, is_forward: bool) -> Result {
     let lists = is_output
         .then_some(view)
         .into_iter()
-        .chain(fresh.into_iter().filter(is_here))
+        .chain(fresh)
         .chain(current);
     let mode = argument.trim_end_matches(|c: char| c.is_ascii_digit());
     let count = argument[mode.len()..].parse().unwrap_or(1).max(1);
@@ -359,14 +357,7 @@ impl Step {
         let Typed { request, codec } = ToolRequest::diagnostics();
         cx.ask(Purpose::Open, request, move |cx, reply| {
             let all = reply.answer.and_then(|answer| codec.decode(&answer));
-            let mut all = all.unwrap_or_default();
-            let elsewhere = cx.elsewhere();
-            let state = cx.env.state();
-            all.retain(|found| {
-                let buffer = state.buffer_named(&found.name);
-                let window = buffer.and_then(|id| state.windows_of(id).next());
-                window.is_none_or(|it| !elsewhere.contains(&it))
-            });
+            let all = all.unwrap_or_default();
             let here = (cx.env.buffer(self.view)?.1.name(), cx.env.dot(self.view).q0);
             let order = |found: &&Diagnostic| (found.name.as_str(), found.at.q0).cmp(&here);
             let found = if self.is_forward {

@@ -198,9 +198,8 @@ pub(crate) fn delothers(cx: &mut Context<'_>, call: &Call) -> Result {
 
 /// Ends this UI's comparisons, except one that has `view`. Their unsaved texts stay open.
 fn close_other_comparisons(cx: &mut Context<'_>, view: ViewId) -> Result {
-    let elsewhere = cx.elsewhere();
     let ui = cx.env.node().attachment();
-    let stays = |side: &WindowId| view.window() == Some(*side) || elsewhere.contains(side);
+    let stays = |side: &WindowId| view.window() == Some(*side);
 
     sides::end(cx.env.node_mut(), |comparison| {
         comparison.ui == ui && !comparison.windows.iter().any(stays)
@@ -210,12 +209,11 @@ fn close_other_comparisons(cx: &mut Context<'_>, view: ViewId) -> Result {
 
 /// Returns the windows on other files that can be closed without loss, and how many cannot.
 fn other_files(cx: &mut Context<'_>, own: BufferId) -> (Vec<WindowId>, usize) {
-    let elsewhere = cx.elsewhere();
     let env = &cx.env;
     let others = env.state().windows().filter_map(|(window, _)| {
         let (id, buffer) = env.buffer(ViewId::Body(window)).ok()?;
         let is_file = matches!(buffer.kind(), BufferKind::File | BufferKind::Directory);
-        (id != own && is_file && !env.state().is_side(window) && !elsewhere.contains(&window))
+        (id != own && is_file && !env.state().is_side(window))
             .then(|| (window, env.leads(id) && !buffer.is_unsaved()))
     });
     let (saved, kept): (Vec<_>, Vec<_>) = others.partition(|(_, is_saved)| *is_saved);

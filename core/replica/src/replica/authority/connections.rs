@@ -166,7 +166,7 @@ impl Authority {
             incarnation: self.genesis.incarnation,
             session: self.genesis.session,
             label: state.meta().label.clone(),
-            counter_floor: attachment.counter_floor,
+            counter_floor: attachment.counter_floor + self.counter_offset,
             marks,
             snapshot_len: snapshot.as_ref().map_or(0, Snapshot::left),
         };

@@ -5,15 +5,17 @@ use alloc::vec::Vec;
 
 use super::marks::hashes_answer;
 use super::{Authority, Output};
-use crate::ids::{AttachmentId, BufferId, ConnectionId, RequestId, SERVER, Seq, Shard};
+use crate::ids::{AttachmentId, BufferId, ConnectionId, RequestId, SERVER, Seq, Shard, ViewId};
 use crate::limits;
 use crate::model::buffer::Buffer;
 use crate::model::entry::BufferKind;
+use crate::model::records::USER_PROJECT;
 use crate::protocol::{
     Answer, BufferInfo, Entries, ErrorCode, ErrorMessage, ServerMessage, SessionInfo,
-    SessionSummary,
+    SessionSummary, WindowInfo,
 };
 use crate::replica::client::hashes_of;
+use crate::replica::tag_text;
 
 impl Authority {
     /// Returns the session's entry in `apex ls`.
@@ -24,13 +26,49 @@ impl Authority {
         let attachments =
             attachments.map(|(id, it)| (*id, it.kind, it.name.clone(), *id == leader));
         let unsaved = state.buffers().filter(|(_, buffer)| buffer.is_unsaved());
+        let top = state.buffer_of(ViewId::Top).and_then(|id| state.buffer(id));
         SessionInfo {
             id: self.session(),
             label: state.meta().label.clone(),
             attachments: attachments.collect(),
             windows: state.windows().count() as u64,
             modified: unsaved.map(|(_, buffer)| buffer.name().into()).collect(),
+            project: top.and_then(|top| USER_PROJECT.get(top)).map(Into::into),
+            recency: 0,
         }
+    }
+
+    /// Returns the windows, column by column.
+    #[must_use]
+    pub fn windows(&self) -> Vec<WindowInfo> {
+        let state = self.node.state();
+        let columns = state
+            .layout()
+            .into_iter()
+            .flat_map(|layout| &layout.columns);
+        let mut windows = Vec::new();
+        for (column, slots) in columns.enumerate() {
+            for (index, slot) in slots.windows.iter().enumerate() {
+                let view = ViewId::Body(slot.window);
+                let body = state.buffer_of(view);
+                let Some((id, buffer)) = body.and_then(|id| Some((id, state.buffer(id)?))) else {
+                    continue;
+                };
+                windows.push(WindowInfo {
+                    id: slot.window,
+                    column,
+                    index,
+                    name: buffer.name().into(),
+                    tag: tag_text::of(state, slot.window).unwrap_or_default(),
+                    buffer: id,
+                    len: buffer.text().len(),
+                    is_modified: buffer.is_unsaved(),
+                    is_terminal: state.term(id.term()).is_some(),
+                    selection: buffer.view(view).map(|view| view.dot).unwrap_or_default(),
+                });
+            }
+        }
+        windows
     }
 
     /// Returns the attachments and buffers, as `apex ls` shows them.

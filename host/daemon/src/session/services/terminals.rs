@@ -189,6 +189,11 @@ impl Terminals {
         self.open.values().filter(|it| it.is_running()).count()
     }
 
+    /// Returns whether a tool is running a program in a terminal, such as a task.
+    pub(in crate::session) fn has_tool_program(&self) -> bool {
+        !self.owned.is_empty()
+    }
+
     /// Kills a terminal's foreground job. Returns false if the process is not a running terminal.
     pub(in crate::session) fn kill(&self, process: ProcessId) -> bool {
         self.control(TermId::new(process.raw()), Control::Kill)

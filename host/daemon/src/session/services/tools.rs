@@ -43,6 +43,14 @@ pub(in crate::session) enum Event {
     CaughtUp,
 }
 
+/// The state of the session, as the tool host was last told it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum InHost {
+    Unknown,
+    Used,
+    Unused,
+}
+
 #[derive(Debug)]
 pub(in crate::session) struct Tools {
     host: ToolHandle,
@@ -51,6 +59,7 @@ pub(in crate::session) struct Tools {
     decorations: Decorations,
     leases: Leases,
     markers: Markers,
+    presence: InHost,
     /// Watches the grants until it is dropped.
     _watch: JoinSet<()>,
 }
@@ -78,6 +87,7 @@ impl Tools {
             link,
             leases: Leases::default(),
             markers,
+            presence: InHost::Unknown,
             _watch: watch,
         }
     }
@@ -89,11 +99,29 @@ impl Tools {
         self.markers.advance(ctx);
     }
 
-    /// Introduces the session to the tool host.
-    pub(in crate::session) fn announce(&self) {
-        let (session, link) = (self.link.session.id, self.link.clone());
-        let opened = SessionOpened { session, link };
-        self.host.send(ToolHostMessage::SessionOpened(opened));
+    /// Has the tool host run the session's tools, unless it does already. Returns whether they
+    /// have to start.
+    pub(in crate::session) fn resume(&mut self) -> bool {
+        let session = self.link.session.id;
+        match std::mem::replace(&mut self.presence, InHost::Used) {
+            InHost::Unknown => {
+                let link = self.link.clone();
+                let opened = SessionOpened { session, link };
+                self.host.send(ToolHostMessage::SessionOpened(opened));
+            }
+            InHost::Unused => self.host.send(ToolHostMessage::SessionUsed(session)),
+            InHost::Used => return false,
+        }
+        true
+    }
+
+    /// Lets the tool host stop the session's tools.
+    pub(in crate::session) fn suspend(&mut self) {
+        if self.presence != InHost::Unknown {
+            self.presence = InHost::Unused;
+            let session = self.link.session.id;
+            self.host.send(ToolHostMessage::SessionUnused(session));
+        }
     }
 
     pub(in crate::session) fn close(&self) {

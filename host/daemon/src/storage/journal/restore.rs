@@ -18,6 +18,7 @@ use super::DiskJournalError;
 use super::directory::{Directory, DirectoryError};
 use super::quarantine::Quarantine;
 use super::stranded::{self, StrandedText};
+use crate::storage::summary::Summary;
 
 /// How many reservations are assumed to be in the unreadable part of a journal.
 const LOST_RESERVATION_COUNT: u64 = 16;
@@ -54,6 +55,7 @@ pub(crate) fn restore(
     quarantine: &Quarantine,
     now: Millis,
 ) -> Result<Option<Restored>, RestoreError> {
+    Summary::remove(dir);
     let mut salvage = salvage(&Directory::at(dir))?;
     if salvage.next_number == 1 && salvage.damage.is_empty() {
         // There is no journal file. This fails, as it should, if the directory holds other files.

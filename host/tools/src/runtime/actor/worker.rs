@@ -200,7 +200,12 @@ impl<'w, 'a> Worker<'w, 'a> {
             if self.needs_renewal() {
                 return Ok(End::Renewed);
             }
-            match self.next_event().await? {
+
+            let is_at_work = &self.config.status.is_at_work;
+            is_at_work.store(self.is_at_work(), Ordering::Relaxed);
+            let event = self.next_event().await?;
+            is_at_work.store(true, Ordering::Relaxed);
+            match event {
                 Event::Stop => return Ok(End::Stopped),
                 Event::Quiet if self.may_sleep() => return Ok(End::Idle),
                 Event::Quiet => self.quiet_at = quiet_deadline(self.config),
@@ -816,13 +821,19 @@ impl<'w, 'a> Worker<'w, 'a> {
     }
 
     fn has_no_work(&mut self) -> bool {
+        !self.is_at_work() && self.instance.guest().children.count() == 0
+    }
+
+    /// Language servers only wait for requests, so they are not work in progress.
+    fn is_at_work(&mut self) -> bool {
         let guest = self.instance.guest();
-        self.execs.is_empty()
+        let runs_programs = guest.children.count() > 0 && !guest.identity.provides(ToolRole::Code);
+        let is_waiting = self.execs.is_empty()
             && self.running.is_empty()
-            && guest.children.count() == 0
             && guest.requests.is_idle()
             && guest.deferred.is_empty()
-            && guest.questions.is_empty()
+            && guest.questions.is_empty();
+        runs_programs || !is_waiting
     }
 
     /// Stops the instance, and returns its saved state. UIs learn of it if the port is dropped.

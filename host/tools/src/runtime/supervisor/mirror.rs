@@ -18,6 +18,8 @@ pub(super) struct Mirror {
     pub(super) link: SessionLink,
     pub(super) services: Directory,
     pub(super) demand: Demand,
+    /// Whether its tools are stopped because nobody uses the session.
+    pub(super) is_suspended: bool,
     /// The number of the latest subscription. Snapshots for earlier ones are ignored.
     subscription: u64,
     /// The entries that all its replicas have applied.
@@ -38,6 +40,7 @@ impl Mirror {
             link,
             services: Directory::default(),
             demand: Demand::default(),
+            is_suspended: false,
             subscription: 0,
             count: 0,
             state: State::Unsubscribed,
@@ -57,7 +60,7 @@ impl Mirror {
         self.demand.offer(languages);
         match &self.state {
             State::Following(replica) => self.demand.scan(replica.state()),
-            _ if self.demand.is_waiting() => self.request_snapshot(),
+            _ if self.demand.is_waiting() && !self.is_suspended => self.request_snapshot(),
             _ => {}
         }
     }

@@ -219,6 +219,9 @@ impl<'a> Report<'a> {
             }) if actors.is_empty() && !version.package.manifest.languages.is_empty() => {
                 idle(&version.package)
             }
+            Some(running) if running.is_suspended() => {
+                (RunState::Asleep, "asleep until a project is used".into())
+            }
             Some(running) => {
                 let actors = running.actors.values().map(|actor| actor.status.phase());
                 let worst = actors.max_by_key(|(phase, note)| (*phase, !note.is_empty()));

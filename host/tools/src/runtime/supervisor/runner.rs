@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use apex_daemon::channels::tool_host::{SessionOpened, SessionRecords, SessionSnapshot};
@@ -60,13 +61,18 @@ pub(super) struct Running {
     pub(super) version: Version,
     pub(super) launch: Launch,
     pub(super) actors: BTreeMap<SessionId, ActorHandle>,
+    /// The actors that were stopped because nobody uses their sessions.
+    suspended: BTreeMap<SessionId, Predecessor>,
     /// The previous version, which runs again if this one fails before the deadline.
     fallback: Option<(Version, Instant)>,
-    /// Whether it inherits the previous version's state. A user who restarts a tool wants it fresh.
-    is_upgrade: bool,
 }
 
 impl Running {
+    /// Returns whether it has stopped in every session, because none of them is in use.
+    pub(super) fn is_suspended(&self) -> bool {
+        self.actors.is_empty() && !self.suspended.is_empty()
+    }
+
     /// Returns why the tool was disabled in a session, if it was.
     pub(super) fn failure(&self) -> Option<String> {
         let mut phases = self.actors.values().map(|actor| actor.status.phase());
@@ -78,6 +84,20 @@ impl Running {
 
 /// An actor's task, which returns the tool's saved state.
 type Task = JoinHandle<Option<Vec<u8>>>;
+
+/// An actor that has been told to stop. The next one of its tool and session waits for it.
+struct Predecessor {
+    task: Task,
+    /// Whether the next one gets its state. A user who restarts a tool wants it fresh.
+    passes_state: bool,
+}
+
+impl Predecessor {
+    async fn state(self) -> Option<Vec<u8>> {
+        let saved = self.task.await.unwrap_or_default();
+        if self.passes_state { saved } else { None }
+    }
+}
 
 pub(super) struct ActorHandle {
     pub(super) backlog: Arc<Backlog>,
@@ -139,8 +159,14 @@ impl Spawner {
         tool: &mut Running,
         session: SessionId,
         mirror: &mut Mirror,
-        predecessor: Option<Task>,
+        predecessor: Option<Predecessor>,
     ) {
+        if mirror.is_suspended {
+            if let Some(predecessor) = predecessor {
+                tool.suspended.insert(session, predecessor);
+            }
+            return;
+        }
         if !mirror
             .demand
             .needs(&tool.version.package.manifest.languages)
@@ -174,13 +200,11 @@ impl Spawner {
         let starts = Arc::clone(&self.starts);
         let sha256 = version.package.sha256.clone();
         let events = self.events.clone();
-        let is_upgrade = tool.is_upgrade;
         let task = self.workers.spawn(async move {
-            let saved = match predecessor {
-                Some(task) => task.await.unwrap_or_default(),
+            let inherited = match predecessor {
+                Some(predecessor) => predecessor.state().await,
                 None => None,
             };
-            let inherited = saved.filter(|_| is_upgrade);
             let mark_start = || Some(starts.begin(&sha256));
             let saved = actor::run(&config, inherited, &mark_start).await;
             config.backlog.close();
@@ -358,24 +382,28 @@ impl Runner {
             version,
             launch: self.last_launch,
             actors: BTreeMap::new(),
+            suspended: BTreeMap::new(),
             fallback,
-            is_upgrade,
         };
         for (id, mirror) in &mut self.sessions {
-            self.spawner
-                .spawn(&mut tool, *id, mirror, predecessors.remove(id));
+            let predecessor = predecessors.remove(id).map(|task| Predecessor {
+                task,
+                passes_state: is_upgrade,
+            });
+            self.spawner.spawn(&mut tool, *id, mirror, predecessor);
         }
         self.tools.insert(tool.version.path.clone(), tool);
     }
 
     /// Asks a tool's actors to stop.
     fn stop(&mut self, path: &Path) {
-        if let Some(Running {
-            version, actors, ..
-        }) = self.tools.remove(path)
-        {
-            let tasks = actors.into_iter().map(|(id, actor)| (id, actor.stop()));
-            self.stopping.insert(version.tool.name, tasks.collect());
+        if let Some(tool) = self.tools.remove(path) {
+            let running = tool.actors.into_iter();
+            let running = running.map(|(id, actor)| (id, actor.stop()));
+            let suspended = tool.suspended.into_iter();
+            let suspended = suspended.map(|(id, actor)| (id, actor.task));
+            let tasks = running.chain(suspended).collect();
+            self.stopping.insert(tool.version.tool.name, tasks);
         }
     }
 
@@ -411,7 +439,7 @@ impl Runner {
         }
         if live_actors(&self.tools, session).next().is_none()
             && let Some(mirror) = self.sessions.get_mut(&session)
-            && self.languages.is_empty()
+            && (self.languages.is_empty() || mirror.is_suspended)
         {
             mirror.unsubscribe();
         }
@@ -442,15 +470,52 @@ impl Runner {
         self.sessions.insert(opened.session, mirror);
     }
 
+    /// Stops the tools of a session that nobody uses, unless one of them is at work.
+    pub(super) fn suspend(&mut self, session: SessionId) {
+        let is_at_work = |actor: &ActorHandle| actor.status.is_at_work.load(Ordering::Relaxed);
+        if live_actors(&self.tools, session).any(|(_, actor)| is_at_work(actor)) {
+            return;
+        }
+        let Some(mirror) = self.sessions.get_mut(&session) else {
+            return;
+        };
+
+        mirror.is_suspended = true;
+        for tool in self.tools.values_mut() {
+            if let Some(actor) = tool.actors.remove(&session) {
+                let predecessor = Predecessor {
+                    task: actor.stop(),
+                    passes_state: true,
+                };
+                tool.suspended.insert(session, predecessor);
+            }
+        }
+    }
+
+    /// Starts the tools of a suspended session again.
+    pub(super) fn resume(&mut self, session: SessionId) {
+        let Some(mirror) = self.sessions.get_mut(&session) else {
+            return;
+        };
+        if !std::mem::take(&mut mirror.is_suspended) {
+            return;
+        }
+
+        mirror.await_languages(&self.languages);
+        for tool in self.tools.values_mut() {
+            let predecessor = tool.suspended.remove(&session);
+            self.spawner.spawn(tool, session, mirror, predecessor);
+        }
+    }
+
     pub(super) fn close(&mut self, session: SessionId) {
         self.sessions.remove(&session);
-        for actor in self
-            .tools
-            .values_mut()
-            .filter_map(|tool| tool.actors.remove(&session))
-        {
-            // There is no session left to detach from.
-            actor.stop().abort();
+        for tool in self.tools.values_mut() {
+            tool.suspended.remove(&session);
+            if let Some(actor) = tool.actors.remove(&session) {
+                // There is no session left to detach from.
+                actor.stop().abort();
+            }
         }
     }
 

@@ -18,9 +18,11 @@ mod unlisted;
 mod waiting;
 
 use apex_commands::exec::{self, Invocation, Kind, UiCommand, kind_of};
+use apex_config::settings::PER_PROJECT;
 use apex_replica::ids::{AttachmentId, Millis, RequestId, ViewId};
 use apex_replica::model::entry::BufferKind;
 use apex_replica::protocol::overlay::{self, Choice, Event, Location, Update};
+use apex_replica::protocol::projects::{ChosenSession, SessionQuery, SessionUsage};
 use apex_replica::protocol::request::{DaemonRequest, TypedDaemonRequest};
 use apex_replica::replica::viewer::READ_ONLY;
 use apex_replica::replica::windows::tags;
@@ -46,11 +48,13 @@ use crate::app::target::{self, Secrecy};
 use crate::app::tools::{self, ToolCommand, rows};
 use crate::app::windows;
 use crate::app::workspace::Workspace;
+use crate::app::workspace::session::Asked;
 use crate::app::workspace::task::Task;
 use crate::input::control::Control;
 use crate::input::key::Code;
 use crate::input::keymap::Keymap;
 use crate::input::{Edit, Input, Mouse, MouseKind};
+use crate::shutdown::Switch;
 use crate::view::floating::dialog::Shape;
 
 /// Where a dialog's items come from and where its result goes.
@@ -98,13 +102,15 @@ pub(crate) struct Dialogs {
     invited: Option<(String, Option<RequestId>)>,
     /// Whether the user has picked a window, until the router has seen that.
     pub(crate) has_shown_window: bool,
+    /// The request for the session of a folder that the user has picked, and that folder.
+    opening_folder: Option<(Asked<ChosenSession>, String)>,
     /// The session to attach to after leaving this one.
-    pub(crate) next_session: Option<String>,
+    pub(crate) switch: Option<Switch>,
 }
 
 impl Dialogs {
     pub(crate) const fn is_open(&self) -> bool {
-        self.open.is_some() || self.next_session.is_some()
+        self.open.is_some() || self.switch.is_some()
     }
 
     fn show(&mut self, ws: &mut Workspace, title: &str, shape: Shape, owner: Owner) -> &mut Dialog {
@@ -154,20 +160,6 @@ impl Dialogs {
         self.show(ws, "Filter rows", Shape::List, Owner::Lost)
             .fill(entries);
         Ok(())
-    }
-
-    pub(crate) fn show_projects(&mut self, ws: &mut Workspace) {
-        let entries = sources::projects(ws);
-        let root = ws.project().unwrap_or("/").into();
-        let dialog = self.show(
-            ws,
-            "Projects (or type a folder's path)",
-            Shape::List,
-            Owner::Lost,
-        );
-        dialog.picker.unlisted = Unlisted::Folder;
-        dialog.picker.options.directory = root;
-        dialog.fill(entries);
     }
 
     /// Returns the only command for a gutter click, or else lets the user pick one.
@@ -235,17 +227,58 @@ impl Dialogs {
     /// Runs `Sessions`: switches to the named session, or lets the user pick one.
     pub(crate) fn show_sessions(&mut self, ws: &mut Workspace, name: &str) {
         let request = ws.session.ask(DaemonRequest::ListSessions);
-        let options = options("Sessions", name);
+        let mut options = options("Projects (or type a folder's path)", name);
+        options.directory = ws.project().unwrap_or("/").into();
         let mut picker = Picker::new(options, Shape::List, ws.now);
         if !ws.session.is_watcher {
-            picker.unlisted = Unlisted::New("create this session");
+            picker.unlisted = Unlisted::Project;
         }
         self.replace(ws, picker, Owner::Sessions(request, name.into()));
     }
 
+    /// Asks for the session of a folder, unless the user keeps all projects in one.
+    pub(crate) fn open_folder(&mut self, ws: &mut Workspace, folder: &str) -> Option<Intent> {
+        let per_project = ws.state().meta().settings.get(PER_PROJECT);
+        if per_project.is_some_and(|value| !tools::is_switched_on(value)) {
+            return windows::enter_folder(ws, folder);
+        }
+
+        let asked = ws
+            .session
+            .ask_typed(DaemonRequest::choose_session(SessionQuery {
+                path: None,
+                directory: folder.into(),
+                usage: SessionUsage::OpenFolder,
+            }));
+        // The next keys are meant for that session.
+        ws.session.checked.insert(asked.id);
+        ws.session.awaited = Some(asked.id);
+        self.opening_folder = Some((asked, folder.into()));
+        None
+    }
+
+    /// Goes to the session of a folder, if this is the answer about it.
+    pub(crate) fn on_chosen(
+        &mut self,
+        ws: &mut Workspace,
+        id: RequestId,
+        answer: &Reply,
+    ) -> Option<Intent> {
+        let (asked, folder) = self.opening_folder.take_if(|(asked, _)| asked.id == id)?;
+        let chosen = asked.codec.decode(answer.as_ref().ok()?).ok()?;
+        if chosen.label == ws.state().meta().label {
+            return windows::enter_folder(ws, &folder);
+        }
+        self.switch_to(ws, &chosen.label);
+        None
+    }
+
     fn switch_to(&mut self, ws: &mut Workspace, name: &str) {
         if name != ws.state().meta().label {
-            self.next_session = Some(name.into());
+            self.switch = Some(Switch {
+                label: name.into(),
+                keys: Vec::new(),
+            });
             ws.leave("");
         }
     }
@@ -375,11 +408,7 @@ impl Dialogs {
     pub(crate) fn step_for(&self, input: &Input) -> Option<queue::Step> {
         let Dialog { picker, owner, .. } = self.open.as_ref()?;
         match owner {
-            Owner::BuiltIn(targets)
-                if !matches!(targets[..], [Target::Window(_) | Target::Project(_), ..]) =>
-            {
-                None
-            }
+            Owner::BuiltIn(targets) if !matches!(targets[..], [Target::Window(_), ..]) => None,
             Owner::Argument(prompt)
                 if matches!(prompt.purpose, Purpose::SaveAs(_) | Purpose::Resolve(..)) =>
             {
@@ -442,7 +471,7 @@ impl Dialogs {
             if !matches!(input.mouse_kind(), Some(MouseKind::Up(_))) {
                 self.invited = None;
             }
-            return self.next_session.is_some();
+            return self.switch.is_some();
         };
         let areas = dialog.picker.areas(cx.ws);
         let is_outside = |it: Mouse| {
@@ -542,16 +571,16 @@ impl Dialogs {
     ) -> Result<Option<Intent>> {
         let location = picker.location().filter(|_| !choice.is_alternate);
         match owner {
-            // Attaching to a session creates it.
-            Owner::BuiltIn(_)
-                if matches!(picker.unlisted, Unlisted::New(_)) && choice.index.is_none() =>
-            {
+            Owner::BuiltIn(_) if picker.unlisted == Unlisted::Project && choice.index.is_none() => {
                 ws.require_connection()?;
-                self.switch_to(ws, choice.query.trim());
-            }
-            Owner::BuiltIn(_) if picker.unlisted == Unlisted::Folder && choice.index.is_none() => {
-                let folder = picker.list.selected_label();
-                return Ok(folder.and_then(|folder| windows::open_project(ws, folder)));
+                match picker.list.selected_label() {
+                    Some(folder) if folder.starts_with('/') => {
+                        return Ok(self.open_folder(ws, folder));
+                    }
+                    // Attaching to a session creates it.
+                    Some(name) => self.switch_to(ws, name),
+                    None => {}
+                }
             }
             Owner::BuiltIn(targets) => {
                 if let Some(label) = picker.list.selected_label()
@@ -614,7 +643,7 @@ impl Dialogs {
                 }
             }
             Some(Target::Window(id)) if ws.state().window(*id).is_some() => {
-                windows::show_in_project(ws, *id);
+                windows::show(ws, *id);
                 self.has_shown_window = true;
             }
             Some(Target::Window(_)) => {
@@ -625,7 +654,6 @@ impl Dialogs {
                 rows::select(ws, view, row);
             }
             Some(Target::Run(command)) => return Ok(Some(Intent::Run(command.clone()))),
-            Some(Target::Project(root)) => windows::show_project(ws, root),
             Some(Target::Session(name)) => {
                 ws.require_connection()?;
                 self.switch_to(ws, name);
@@ -666,7 +694,7 @@ impl Dialogs {
                     self.switch_to(ws, &name);
                 }
                 Ok(all) => {
-                    dialog.fill(sources::sessions(&all, &ws.state().meta().label));
+                    dialog.fill(sources::sessions(all, &ws.state().meta().label));
                 }
                 Err(error) => dialog.abandon(&error.message),
             }

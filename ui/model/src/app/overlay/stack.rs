@@ -201,6 +201,7 @@ impl Part for Overlays {
     fn on_reply(&mut self, ws: &mut Workspace, id: RequestId, answer: &Reply) -> Option<Intent> {
         self.dialogs.on_reply(ws, id, answer);
         self.start.on_reply(ws, id, answer);
-        self.protected.trust.on_reply(ws, id, answer)
+        let listing = self.dialogs.on_chosen(ws, id, answer);
+        listing.or_else(|| self.protected.trust.on_reply(ws, id, answer))
     }
 }

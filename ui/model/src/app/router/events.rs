@@ -30,7 +30,7 @@ impl Router {
     }
 
     pub(crate) fn ask_before_leaving(&mut self, ws: &mut Workspace) {
-        self.overlays.dialogs.next_session = None;
+        self.overlays.dialogs.switch = None;
         let warning = self.exit_guard.ask(ws, Vec::new());
         ws.error(&warning);
     }

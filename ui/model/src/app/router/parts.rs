@@ -7,6 +7,7 @@ use super::Router;
 use crate::app::commands::running::Goal;
 use crate::app::overlay::protected::trust::Question;
 use crate::app::part::Part;
+use crate::app::sync::exit;
 use crate::app::windows::{home, panes, placement};
 use crate::app::workspace::Workspace;
 
@@ -69,6 +70,7 @@ impl Router {
             self.finish_work(ws);
             self.place_windows(ws);
             self.parts().for_each(|part| part.settle(ws));
+            exit::warn_of_unsaved_elsewhere(ws);
             self.help.update(ws, &self.bindings);
             self.vim.update_archive(ws, &mut self.overlays);
             if self.startup.is_finished() {

@@ -29,6 +29,7 @@ use crate::app::workspace::binary;
 use crate::app::{terminal, tools};
 use crate::browser::parts::Button;
 use crate::input::control::{Command, Control};
+use crate::shutdown::Switch;
 use crate::theme::scheme::Scheme;
 use crate::view::floating::message;
 use crate::view::grid::Grid;
@@ -308,7 +309,7 @@ impl Router {
         self.contents.terminal.echo.take_changed()
     }
 
-    pub(crate) fn next_session(&self) -> Option<String> {
-        self.overlays.dialogs.next_session.clone()
+    pub(crate) fn switch(&self) -> Option<&Switch> {
+        self.overlays.dialogs.switch.as_ref()
     }
 }

@@ -9,6 +9,7 @@ use crate::app::tools;
 use crate::app::workspace::Workspace;
 use crate::app::workspace::geometry::catalog::{Tab, last_component};
 use crate::app::workspace::geometry::names;
+use crate::app::workspace::geometry::names::session_title;
 use crate::app::workspace::kind::WindowKind;
 use crate::view::file_row::{Part, Segment, fit, shortened};
 use crate::view::{self, Status};
@@ -19,7 +20,6 @@ const SERVER_WIDTH_MAX: usize = 24;
 /// The room for tabs in a page, where they scroll.
 const SCROLLED_WIDTH: usize = 400;
 pub(crate) const UNSAVED: &str = "•";
-const DEFAULT_SESSION: &str = "main";
 
 /// Returns the row, unless a tag takes its place. Only the files that fit are looked at.
 pub(crate) fn segments(ws: &Workspace, status: &Status) -> Option<Vec<Segment>> {
@@ -134,15 +134,9 @@ fn mark_hidden(row: &mut [Segment], marked: WindowId, is_before: bool, mark: &st
     }
 }
 
-/// Returns the name of the project, and of the session if that tells the user more.
+/// Returns the name of the project, and of its machine.
 fn project(ws: &Workspace) -> String {
-    let session = ws.state().meta().label.as_str();
-    let root = ws.project().map(last_component);
-    let name = match root.map(|root| root.trim_end_matches('/')) {
-        Some(name) if session == DEFAULT_SESSION || session.starts_with(name) => name.into(),
-        Some(name) => format!("{session}:{name}"),
-        None => session.into(),
-    };
+    let name = session_title(&ws.state().meta().label, ws.project());
     let name = shortened(&name, PROJECT_WIDTH_MAX);
     match server(ws) {
         Some(server) => format!("{name} {server}"),

@@ -1,8 +1,8 @@
 //! The `Exit` command, and the report of work that the daemon has not stored.
 
 use apex_commands::exec::{Engine, Invocation, Kind, Resolution, Saving, Sequel, Step};
-use apex_replica::ids::{BufferId, ViewId};
-use apex_replica::model::buffer::{Buffer, is_recovered_name};
+use apex_replica::ids::ViewId;
+use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::{ApplyLimits, BufferKind, BufferOp};
 use apex_replica::replica::anchor::Revision;
 use apex_replica::replica::sharing;
@@ -15,14 +15,15 @@ use crate::app::bindings::Bindings;
 use crate::app::failure::{Result, fail};
 use crate::app::input::gate::Gate;
 use crate::app::input::pending;
-use crate::app::windows::home;
-use crate::app::workspace::Workspace;
+use crate::app::workspace::{Workspace, neighbours};
 use crate::spool::Stranded;
 
 #[derive(Debug, Default)]
 pub(crate) struct ExitGuard {
     /// The last result of [`losses`] that the user saw.
     warned_losses: Vec<String>,
+    /// The unsaved buffers of other projects that the user has been warned about.
+    warned_elsewhere: Vec<String>,
     /// The unconfirmed private edits that the user has been warned about.
     warned_edits: Vec<Revision>,
     /// The result of [`unplaced_len`] at the last warning.
@@ -83,7 +84,6 @@ impl ExitGuard {
             return exit_waiting(ws, engine);
         }
         let mut names = Vec::new();
-        let mut elsewhere = Vec::new();
         let mut count = 0;
         let mut is_new = self.has_new_unplaced_text(ws);
         for (id, buffer) in ws
@@ -97,25 +97,24 @@ impl ExitGuard {
             let holder = ws.session.leader_of(id);
             let is_others = holder != ws.node().attachment() && sharing::shares(ws.state(), holder);
             if !is_saving && (ws.session.client.can_lead() && !is_others || buffer.is_private()) {
-                let other = name_elsewhere(ws, id);
-                // Such a text is no work in progress. It stays, and the farewell names it.
-                if is_recovered_name(buffer.name()) && !buffer.is_private() && other.is_some() {
-                    elsewhere.extend(other);
-                    continue;
-                }
                 count += 1;
                 is_new |= engine.warn_once(id, buffer.version());
-                match other {
-                    _ if buffer.is_private() => {}
-                    // The end of the list may be cut off, and the row of files does not show these.
-                    Some(name) => {
-                        names.insert(0, name.clone());
-                        elsewhere.push(name);
-                    }
-                    None => names.push(buffer.name().to_owned()),
+                if !buffer.is_private() {
+                    names.push(buffer.name().to_owned());
                 }
             }
         }
+
+        // They come first, because the end of the list may be cut off and no tab shows them.
+        let elsewhere =
+            Vec::from_iter(ws.neighbours.unattended().flat_map(neighbours::short_names));
+        is_new |= elsewhere
+            .iter()
+            .any(|name| !self.warned_elsewhere.contains(name));
+        self.warned_elsewhere.clone_from(&elsewhere);
+        count += elsewhere.len();
+        names.splice(..0, elsewhere.iter().cloned());
+
         let is_offline = ws.session.is_offline();
         let state = if is_offline {
             "offline with unsaved changes"
@@ -150,6 +149,18 @@ impl ExitGuard {
     }
 }
 
+/// Warns if the focused file has unsaved changes in another session.
+pub(crate) fn warn_of_unsaved_elsewhere(ws: &mut Workspace) {
+    let state = ws.session.node().state();
+    let body = ws
+        .focused_body()
+        .and_then(|view| state.buffer(state.buffer_of(view)?));
+    let file = body.filter(|body| body.kind() == BufferKind::File && body.name().starts_with('/'));
+    if let Some(warning) = file.and_then(|file| ws.neighbours.warn_once(file.name())) {
+        ws.mention(warning);
+    }
+}
+
 /// Returns the answers to the question about a failed `Exit`.
 pub(crate) fn steps(ws: &Workspace, view: ViewId) -> Vec<Step> {
     let state = ws.state();
@@ -159,7 +170,7 @@ pub(crate) fn steps(ws: &Workspace, view: ViewId) -> Vec<Step> {
         if !buffer.name().is_empty() {
             has_named = true;
         } else if !buffer.text().is_empty() {
-            let window = state.windows_of(id).find(|id| !ws.is_elsewhere(*id));
+            let window = state.windows_of(id).next();
             answer
                 .saves
                 .extend(window.map(ViewId::Body).map(Saving::of));
@@ -169,7 +180,13 @@ pub(crate) fn steps(ws: &Workspace, view: ViewId) -> Vec<Step> {
 
     let save = Step::new("Save all and quit", Invocation::Resolve(answer));
     let quit = Step::command("Quit without saving", view, "Exit");
-    can_save.then_some(save).into_iter().chain([quit]).collect()
+    let visit = ws.neighbours.unattended().next().map(|other| {
+        let label = format!("Go to {}", neighbours::project_name(other));
+        Step::command(&label, view, format!("Sessions {}", other.label))
+    });
+    // Saving reaches only this session, so it would not leave everything saved.
+    let save = (can_save && visit.is_none()).then_some(save);
+    save.into_iter().chain(visit).chain([quit]).collect()
 }
 
 fn repeat_to_quit(ws: &Workspace) -> &'static str {
@@ -177,10 +194,6 @@ fn repeat_to_quit(ws: &Workspace) -> &'static str {
         true => "Exit again to quit",
         false => "Quit again to leave",
     }
-}
-
-fn name_elsewhere(ws: &Workspace, buffer: BufferId) -> Option<String> {
-    home::name_elsewhere(ws, ws.state().windows_of(buffer).next()?)
 }
 
 /// Exits a UI that `--wait` has started. It warns only about the files of that call.

@@ -23,7 +23,6 @@ use crate::app::part::{Part, Reply};
 use crate::app::target::Target;
 use crate::app::windows::{home, uncover};
 use crate::app::workspace::Workspace;
-use crate::app::workspace::geometry::projects::Visit;
 use crate::app::workspace::kind::WindowKind;
 use crate::app::workspace::session::Asked;
 use crate::view::is_guide;
@@ -191,7 +190,6 @@ impl Startup {
 
     /// Stores the working directory, and asks the daemon for its project.
     fn record_directory(&mut self, ws: &mut Workspace, path: String) {
-        home::upgrade(ws);
         let named = self.opening.project_path.take();
         let stored = home::stored(ws).filter(|_| named.is_none());
         let resumes = self.opening.is_over_ssh() && stored.is_some();
@@ -214,28 +212,28 @@ impl Startup {
         self.project.is_some() && ws.home.is_none() && ws.has_panes()
     }
 
-    /// Shows the working directory's project, without moving a focus that keys are meant for.
+    /// Makes a project this UI's. If the session has shown it before, its panes stay as they were.
     fn enter(&mut self, ws: &mut Workspace, directory: &str, root: &str) {
-        if self.is_finished || !self.shown.is_empty() || self.shown_focus.is_some() {
-            return home::set(ws, directory, root);
-        }
-        ws.refresh();
         let root = home::as_directory(root);
         let is_same = ws.project() == Some(&root);
-        let focused = ws.focused_body().and_then(|view| ws.buffer(view));
-        let keeps_focus = is_same || focused.is_some_and(|it| it.name().starts_with(&*root));
-        let is_known = Visit::stored(ws.state()).any(|(known, _)| known == &*root);
-        home::enter(ws, directory, &root, keeps_focus);
-        let panes = &ws.geometry.panes;
-        let is_restored = panes.active().is_some_and(|it| {
-            self.opening.is_over_ssh() || !is_same || panes.scope.guests.all().contains(&it)
-        });
-        if is_known && is_restored && self.opening.files.is_empty() {
+        home::set(ws, directory, &root);
+        if self.is_finished || !is_same || !self.opening.files.is_empty() {
+            return;
+        }
+
+        ws.refresh();
+        ws.arrange();
+        let active = ws.geometry.panes.active().map(ViewId::Body);
+        let is_restored = active
+            .and_then(|view| ws.buffer(view))
+            .is_some_and(|buffer| self.opening.is_over_ssh() || !buffer.name().starts_with(&*root));
+        // A new session's only window may list another directory.
+        if is_restored && fresh_window(ws.node(), directory).is_none() {
             self.opening.directory = None;
         }
     }
 
-    /// Keeps a UI without a directory in the session's project, and brings the files into it.
+    /// Keeps a UI without a directory in the session's project.
     fn settle_in(&self, ws: &mut Workspace) {
         if ws.home.is_none()
             && self.project.is_none()
@@ -244,9 +242,6 @@ impl Startup {
             home::set(ws, &directory, &root);
         }
         ws.arrange();
-        for window in self.shown.iter().filter_map(|view| view.window()) {
-            ws.geometry.panes.adopt(window);
-        }
     }
 
     fn choose_listing(&mut self, ws: &mut Workspace, path: String) {
@@ -325,6 +320,7 @@ impl Startup {
                 || self.home.is_some()
                 || is_opening
                 || is_inheriting
+                || self.opening.has_neighbours && ws.neighbours.is_awaited()
                 || self.awaits_project(ws));
         if is_working || self.deadline.is_none() {
             self.deadline = Some(ws.now.after(STALL_MS));

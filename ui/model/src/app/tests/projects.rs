@@ -1,13 +1,12 @@
-//! Several projects in one session.
+//! A session and the projects in the other sessions.
 
+use apex_replica::protocol::event::{Topic, TypedTopic};
+use apex_replica::protocol::projects::{ChosenSession, UnsavedElsewhere};
 use apex_replica::protocol::request::TypedDaemonRequest;
 use apex_replica::protocol::shell::Project;
 
-use super::panes::{project, screen, visible};
+use super::panes::{project, visible};
 use super::*;
-use crate::input::key::Sequence;
-
-const PANES_OF_T: &str = "*b 40x20, b 40x20, +Build 80x3";
 
 impl World {
     /// Answers a UI's request for its project.
@@ -41,32 +40,10 @@ impl World {
     }
 }
 
-fn run(world: &mut World, command: &'static str) {
-    world.input(1, Input::command(command));
-}
-
-/// Takes the second UI to its previous project.
-fn switch(world: &mut World) {
-    for key in &*Sequence::parse("Alt-H R Enter").unwrap() {
-        world.input(1, (*key).into());
-    }
-}
-
-fn print(world: &mut World, name: &str) {
-    world.propose(vec![Change::Append {
-        name: name.into(),
-        text: "a:1\n".into(),
-    }]);
-}
-
-fn start(world: &mut World, directory: &str, files: &[&str]) {
-    let argument = |path: &&str| FileArgument {
-        path: (*path).into(),
-        address: String::new(),
-    };
+fn start(world: &mut World, directory: &str, is_remote: bool) {
     let opening = Opening {
         directory: Some(directory.into()),
-        files: files.iter().map(argument).collect(),
+        is_remote,
         ..Opening::default()
     };
     let size = world.uis[0].app.ws.geometry.size;
@@ -74,104 +51,139 @@ fn start(world: &mut World, directory: &str, files: &[&str]) {
     world.run();
 }
 
-/// The first UI has a split and output in /t, and the second has a file in /u.
-fn two_projects() -> World {
+/// Returns a session whose UI has split the files `a` and `b` of /t.
+fn split() -> World {
     let mut world = project(80, 25, &["a", "b"]);
     home::set(&mut world.uis[0].app.ws, "/t", "/t");
     world.act(0, "key Alt-3\nkey Alt-Left");
-    print(&mut world, "/t/+Build");
-    start(&mut world, "/u", &["/u/c"]);
-    world.find_project(1, "/u");
     world
 }
 
+/// Answers the last UI's latest request of some kind.
+fn answer(world: &mut World, is_meant: fn(&Request) -> bool, answer: Result<Answer, ErrorMessage>) {
+    let ui = world.uis.last().unwrap();
+    let mut requests = ui.requests.iter();
+    let request = requests.rfind(|(_, request)| is_meant(request)).unwrap().0;
+    world.send(ui.connection, ServerMessage::Reply { request, answer });
+    world.run();
+}
+
+fn report_unsaved(world: &mut World, name: &str, has_ui: bool) {
+    let others = vec![UnsavedElsewhere {
+        label: "u-123456".into(),
+        project: Some("/u/".into()),
+        has_ui,
+        names: vec![name.into()],
+    }];
+    let is_meant = |request: &Request| *request == Request::Subscribe(Topic::OtherSessions);
+    answer(
+        world,
+        is_meant,
+        TypedTopic::other_sessions().encode(&others),
+    );
+}
+
 #[test]
-fn each_project_keeps_its_row_and_its_panes() {
-    let mut world = two_projects();
-    for _ in 0..2 {
-        print(&mut world, "/t/+Errors");
-        assert!(screen(&world, 1)[0].starts_with(" u  c"));
-        assert_eq!(visible(&world, 1), "*c 80x23");
-        switch(&mut world);
-        assert_eq!(visible(&world, 1), PANES_OF_T);
-        assert_eq!(visible(&world, 0), PANES_OF_T);
-        assert!(!screen(&world, 1)[0].contains(" c "));
-        switch(&mut world);
-    }
-    world.check_hashes();
+fn the_first_keys_wait_for_the_unsaved_buffers_of_other_projects() {
+    let mut world = split();
+    let opening = Opening {
+        has_neighbours: true,
+        ..Opening::default()
+    };
+    let size = world.uis[0].app.ws.geometry.size;
+    world.add_ui_with(opening, size, Takeover::Transfer);
+    world.run();
+    world.pass(1000);
+    assert!(!world.uis[1].app.router.startup.is_finished());
+
+    report_unsaved(&mut world, "/u/notes", false);
+    assert!(world.uis[1].app.router.startup.is_finished());
 }
 
 #[test]
 fn keys_typed_before_the_project_is_known_reach_its_restored_pane() {
-    let mut world = two_projects();
-    start(&mut world, "/t/sub", &[]);
-    world.act(2, "type x");
-    world.find_project(2, "/t");
-    assert_eq!(visible(&world, 2), PANES_OF_T);
-    assert_eq!(world.text_of("/t/b").unwrap(), "xB\n");
-    assert_eq!(world.text_of("/u/c").unwrap(), "");
-}
-
-#[test]
-fn windows_from_outside_stay_with_the_project_that_opened_them() {
-    let mut world = two_projects();
-    for command in ["New /lib/x", "New", "New /t/a"] {
-        run(&mut world, command);
-    }
-    start(&mut world, "/u", &[]);
-    assert_eq!(visible(&world, 2), "*/t/a 80x23");
-    assert!(screen(&world, 2)[0].starts_with(" u  a  c  x  (unnamed)"));
-    assert_eq!(screen(&world, 0)[0], " t  a  b");
-}
-
-#[test]
-fn closing_and_stepping_stay_in_the_project() {
-    let mut world = two_projects();
-    for command in ["Delothers", "NextError"] {
-        run(&mut world, command);
-        world.act(1, "wait 1100\nkey Shift-F2\nwait 1100");
-    }
-    world.act(1, "key Alt-Shift-L\nkey Ctrl-PageDown");
-    assert_eq!(visible(&world, 1), "*c 80x23");
-    world.act(1, "key Alt-D\ntype x");
-    assert_eq!(visible(&world, 1), "");
-    switch(&mut world);
-    assert_eq!(visible(&world, 1), PANES_OF_T);
-    assert_eq!(world.text_of("/t/b").unwrap(), "B\n");
-}
-
-#[test]
-fn a_picked_file_is_shown_in_its_project_and_exit_names_unsaved_files_elsewhere() {
-    let mut world = two_projects();
-    world.act(1, "type x\nkey Alt-W\ntype t/a\nkey Enter");
-    assert!(visible(&world, 1).starts_with("*a 40x20, b"));
-    run(&mut world, "Exit");
-    assert!(world.status(1).ends_with(": u/c"), "{}", world.status(1));
-}
-
-#[test]
-fn bufdo_and_a_forced_quit_leave_other_projects_alone() {
-    let mut world = two_projects();
+    let mut world = split();
+    start(&mut world, "/t/sub", false);
     world.act(1, "type x");
-    switch(&mut world);
-    world.act(1, "type y");
-    world.set("keys", "vim");
-    world.vim(1, "<Esc>:bufdo s/x/z/<CR>:qa!<CR>");
-    assert_eq!(world.text_of("/t/b").unwrap(), "B\n");
-    assert_eq!(world.text_of("/u/c").unwrap(), "x");
+    world.find_project(1, "/t");
+    assert_eq!(visible(&world, 1), "*b 40x23, b 40x23");
+    assert_eq!(world.text_of("/t/b").unwrap(), "xB\n");
 }
 
 #[test]
-fn a_remote_ui_without_files_returns_to_the_last_project() {
-    let mut world = two_projects();
-    let opening = Opening {
-        directory: Some("/home/me".into()),
-        is_remote: true,
-        ..Opening::default()
-    };
-    let size = world.uis[0].app.ws.geometry.size;
-    world.add_ui_with(opening, size, Takeover::Transfer);
-    world.run();
-    assert_eq!(visible(&world, 2), "*c 80x23");
-    assert_eq!(world.uis[2].app.ws.project(), Some("/u/"));
+fn a_remote_ui_without_files_returns_to_the_sessions_project() {
+    let mut world = split();
+    start(&mut world, "/home/me", true);
+    assert_eq!(visible(&world, 1), "*b 40x23, b 40x23");
+    assert_eq!(world.uis[1].app.ws.project(), Some("/t/"));
+}
+
+#[test]
+fn exit_warns_once_of_unsaved_files_in_a_project_without_a_ui() {
+    let mut world = split();
+    report_unsaved(&mut world, "/u/c", false);
+    world.input(0, Input::command("Exit"));
+    assert!(world.status(0).ends_with(": u/c"), "{}", world.status(0));
+    assert_eq!(world.uis[0].left, None);
+
+    world.input(0, Input::command("Exit"));
+    let farewell = world.uis[0].left.clone().unwrap();
+    assert!(
+        farewell.ends_with("unsaved in other projects: u/c"),
+        "{farewell}"
+    );
+}
+
+#[test]
+fn exit_leaves_the_warning_to_the_ui_of_the_other_project() {
+    let mut world = split();
+    report_unsaved(&mut world, "/u/c", true);
+    world.input(0, Input::command("Exit"));
+    assert!(world.uis[0].left.is_some());
+}
+
+#[test]
+fn a_file_that_is_unsaved_in_another_session_says_so_when_it_gets_the_focus() {
+    let mut world = split();
+    report_unsaved(&mut world, "/t/a", true);
+    assert!(!world.status(0).contains("unsaved"));
+
+    world.input(0, Input::command("New /t/a"));
+    assert_eq!(
+        world.status(0),
+        "a has unsaved changes in the session u-123456"
+    );
+}
+
+#[test]
+fn a_picked_folder_opens_in_the_session_that_the_daemon_chooses() {
+    for (label, next) in [("u-123456", Some("u-123456")), ("main", None)] {
+        let mut world = split();
+        world.disk.insert("/u/".into(), "c\n".into());
+        let app = &mut world.uis[0].app;
+        app.router.overlays.dialogs.open_folder(&mut app.ws, "/u/");
+        world.act(0, "type x");
+
+        let chosen = ChosenSession {
+            label: label.into(),
+            root: None,
+            directory: "/u/".into(),
+            others: Vec::new(),
+        };
+        let is_meant =
+            |request: &Request| matches!(request, Request::Daemon(DaemonRequest::ChooseSession(_)));
+        answer(
+            &mut world,
+            is_meant,
+            TypedDaemonRequest::choose_session().encode(&chosen),
+        );
+        let app = &world.uis[0].app;
+        assert_eq!(app.switch().map(|switch| switch.label.as_str()), next);
+        assert_eq!(
+            app.switch().map(|switch| switch.keys.len()),
+            next.map(|_| 1)
+        );
+        assert_eq!(world.text_of("/t/b").unwrap(), "B\n");
+        assert_eq!(app.ws.project() == Some("/u/"), next.is_none());
+    }
 }

@@ -528,7 +528,10 @@ fn the_session_picker_offers_a_new_session_after_its_matches() {
         world.event(0, Event::Message(ServerMessage::Reply { request, answer }));
         world.act(0, &format!("{script}\nkey Enter"));
         assert_eq!(
-            world.uis[0].app.next_session().as_deref(),
+            world.uis[0]
+                .app
+                .switch()
+                .map(|switch| switch.label.as_str()),
             expected,
             "{script}"
         );

@@ -78,7 +78,7 @@ pub(crate) fn is_library(ws: &Workspace, root: &str) -> bool {
 }
 
 /// Returns whether the current window is in a project.
-pub(crate) fn is_here(ws: &Workspace, root: &str) -> bool {
+fn is_here(ws: &Workspace, root: &str) -> bool {
     let directory = ws.directory(ws.command_view());
     let below = directory.strip_prefix(root);
     below.is_some_and(|below| below.is_empty() || below.starts_with('/'))

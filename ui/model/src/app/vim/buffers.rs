@@ -183,10 +183,10 @@ impl Buffers {
         }
     }
 
-    /// Returns the number and path of each file of this project that is open, or an argument.
+    /// Returns the number and path of each file that is open, or an argument.
     pub(super) fn listed(&mut self, ws: &Workspace) -> Vec<(u64, &str)> {
         let is_file = |it: &&Buffer| it.kind() == BufferKind::File && it.name().starts_with('/');
-        let windows = ws.state().windows().filter(|(id, _)| !ws.is_elsewhere(*id));
+        let windows = ws.state().windows();
         let bodies = windows.filter_map(|(id, _)| ws.buffer(ViewId::Body(id)));
         let open: Vec<&str> = bodies.filter(is_file).map(Buffer::name).collect();
         for path in &open {

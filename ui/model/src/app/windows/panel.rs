@@ -9,12 +9,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use apex_commands::exec::causes::Writer;
 use apex_replica::ids::{ProcessId, TermId, Version, ViewId, WindowId};
-use apex_replica::model::buffer::{Buffer, is_errors_name, is_recovered_name};
+use apex_replica::model::buffer::{Buffer, is_errors_name};
 use apex_replica::model::entry::MetaOp;
 use apex_replica::model::panel::Side;
-use apex_replica::protocol::wording::{self, advice};
+use apex_replica::protocol::wording::advice;
 use apex_replica::replica::sharing;
-use apex_replica::sort::Gather;
 use apex_replica::text::Span;
 use unicode_width::UnicodeWidthStr as _;
 
@@ -94,7 +93,6 @@ impl Panel {
         if !ws.has_panes() {
             return ws.causes.forget_written(ws.session.node());
         }
-        adopt_answers(ws, printed, before.as_ref());
         self.raise_results(ws, awaits_tool);
         ws.arrange();
         let is_running = !running_commands(ws).is_empty();
@@ -102,10 +100,7 @@ impl Panel {
         let is_error = awaits_tool || ws.unseen_error().is_some();
         let has_succeeded = self.command == Progress::Succeeded && !is_error;
         let is_default = ws.is_default_ui();
-        // Output that arrives in another project is no news on returning there.
-        let elsewhere = ws.geometry.panes.catalog.outputs_elsewhere.iter();
-        let seen = |id: &WindowId| Some((*id, Output::seen(ws.buffer(ViewId::Body(*id))?)));
-        let mut outputs: BTreeMap<_, _> = elsewhere.filter_map(seen).gather();
+        let mut outputs = BTreeMap::new();
         let mut news = Vec::new();
         for &window in &ws.geometry.panes.catalog.outputs {
             let Some(buffer) = ws
@@ -306,33 +301,6 @@ pub(crate) fn escape(ws: &mut Workspace) -> bool {
 
 fn is_terminal(ws: &Workspace, window: WindowId) -> bool {
     ws.kind(ViewId::Body(window)) == WindowKind::Terminal
-}
-
-/// Brings in the output windows of other projects that answer a command from this one, or that have
-/// just received recovered text, which must not go unnoticed.
-fn adopt_answers(
-    ws: &mut Workspace,
-    printed: &[WindowId],
-    before: Option<&BTreeMap<WindowId, Output>>,
-) {
-    for window in ws.geometry.panes.catalog.outputs_elsewhere.clone() {
-        let buffer = ws.buffer(ViewId::Body(window));
-        let writer = buffer.and_then(|it| ws.causes.writer(it.name()));
-        let is_recovered = buffer.zip(before).is_some_and(|(buffer, before)| {
-            let old_len = before.get(&window).map_or(0, |output| output.len);
-            is_recovered_name(buffer.name()) && buffer.text().len() > old_len && ws.is_default_ui()
-        });
-        // It may have arrived while this UI was attaching.
-        let is_mentioned = wording::mentions_recovered(&ws.message.text)
-            && buffer.is_some_and(|buffer| is_recovered_name(buffer.name()));
-        let is_answer = printed.contains(&window) || writer == Some(Writer::Answer);
-        if is_answer || is_recovered || is_mentioned {
-            ws.geometry.panes.adopt(window);
-        }
-        if is_mentioned {
-            ws.geometry.panes.shown.panel = Some(window);
-        }
-    }
 }
 
 /// Returns whether a window is a tool's terminal, and the keyboard is in an earlier one that can

@@ -6,7 +6,7 @@ use apex_replica::model::panel::Side;
 use apex_replica::model::records::{PANEL_SIZES, SHOWN_PANES};
 use apex_replica::replica::windows;
 
-use super::{habits, home};
+use super::habits;
 use crate::app::failure::{Failure, Result, fail, miss};
 use crate::app::intent::Intent;
 use crate::app::workspace::{NO_FOCUS, Workspace};
@@ -104,7 +104,6 @@ pub(crate) fn show_beside(ws: &mut Workspace, window: WindowId) {
     if focused.is_some_and(|it| it.kind() == BufferKind::File) {
         return;
     }
-    ws.geometry.panes.adopt(window);
     ws.arrange();
     let focus = ws.focused_window();
     ws.geometry.panes.show_beside(window, focus);
@@ -358,9 +357,6 @@ pub(crate) fn update(ws: &mut Workspace) {
     }
     if ws.geometry.panes.is_isolated || !ws.awaited.is_empty() {
         return;
-    }
-    if let Some(root) = ws.own_project().cloned() {
-        home::store_panes(ws, &root);
     }
 
     let Some(top) = ws.buffer(ViewId::Top) else {

@@ -4,9 +4,7 @@ pub(crate) mod catalog;
 mod fronts;
 pub(crate) mod names;
 pub(crate) mod panes;
-pub(crate) mod projects;
 pub(crate) mod recent;
-mod scope;
 mod sets;
 
 use std::collections::BTreeMap;
@@ -199,7 +197,6 @@ impl Geometry {
     /// Drops the cache. A snapshot can reuse sequence numbers for different entries.
     pub(crate) fn invalidate(&mut self) {
         self.sources.clear();
-        self.panes.scope.invalidate();
     }
 
     pub(crate) const fn revision(&self) -> u64 {

@@ -23,6 +23,10 @@ struct Owned {
 }
 
 impl OwnedTerminals {
+    pub(super) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
     /// Reports a terminal that has started to its tool, and proposes its window.
     pub(super) fn add(
         &mut self,

@@ -23,7 +23,6 @@ const ALIASES: &[(&str, &str)] = &[
     ("plumbing", "commands#plumbing"),
     ("previews", "screen#previews"),
     ("project-search", "search-and-replace#project-search"),
-    ("projects", "screen#projects"),
     ("reading", "screen#reading-code"),
     ("scripting", "cli#scripting"),
     ("search", "search-and-replace"),

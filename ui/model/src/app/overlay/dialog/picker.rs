@@ -36,8 +36,8 @@ pub(super) enum Unlisted {
     /// The file that it names, if the items are paths.
     #[default]
     File,
-    /// The folder that it names.
-    Folder,
+    /// The folder that it names, and an offer to create a session of that name.
+    Project,
     /// An offer to create what it names, with this detail.
     New(&'static str),
 }
@@ -232,7 +232,7 @@ impl Picker {
     pub(super) fn on_reply(&mut self, request: RequestId, answer: &Result<Answer, ErrorMessage>) {
         self.preview.on_reply(request, answer);
         match self.lookup.on_reply(request, answer) {
-            Some(path) if self.unlisted == Unlisted::Folder => self.list.add_folder(&path),
+            Some(path) if self.unlisted == Unlisted::Project => self.list.add_folder(&path),
             Some(path) => self.list.add_unlisted(&path),
             None => {}
         }
@@ -249,10 +249,14 @@ impl Picker {
             let name = self.options.query.trim();
             let paths = match self.unlisted {
                 Unlisted::File => self.list.missing_paths(),
-                Unlisted::Folder if self.list.lacks(name) => {
+                Unlisted::Project if self.list.lacks(name) => {
+                    let is_path = name.starts_with(['/', '~', '.']);
+                    if !is_path && name.len() <= NAME_LEN_MAX {
+                        self.list.add_new(name, "create this session");
+                    }
                     unlisted::folders(&self.options.directory, name)
                 }
-                Unlisted::Folder => Vec::new(),
+                Unlisted::Project => Vec::new(),
                 Unlisted::New(detail) => {
                     if name.len() <= NAME_LEN_MAX {
                         self.list.add_new(name, detail);
@@ -260,7 +264,7 @@ impl Picker {
                     Vec::new()
                 }
             };
-            let is_folder = self.unlisted == Unlisted::Folder;
+            let is_folder = self.unlisted == Unlisted::Project;
             self.lookup = Lookup::start(ws, &self.options.directory, &paths, is_folder);
         }
         matches!(self.lookup, Lookup::Done)

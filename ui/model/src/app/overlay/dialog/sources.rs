@@ -1,6 +1,6 @@
-//! The items of the built-in pickers: windows, rows, projects and sessions.
+//! The items of the built-in pickers: windows, rows and sessions.
 
-use std::collections::BTreeSet;
+use std::cmp::Reverse;
 
 use apex_commands::exec;
 use apex_config::settings::Setting;
@@ -10,7 +10,7 @@ use apex_replica::model::panel::{self, COLUMN_SEPARATOR};
 use apex_replica::protocol::SessionInfo;
 use apex_replica::protocol::overlay::{Item, Location};
 use apex_replica::protocol::presence::Participant;
-use apex_replica::sort::{Gather, Sort};
+use apex_replica::sort::Sort;
 
 use super::list::item;
 use crate::app::editor::complete::{common_prefix, split_path};
@@ -18,9 +18,7 @@ use crate::app::presence;
 use crate::app::table::ArgumentPrompt;
 use crate::app::terminal::attention;
 use crate::app::tools::rows;
-use crate::app::windows::home;
 use crate::app::workspace::Workspace;
-use crate::app::workspace::geometry::catalog::last_component;
 use crate::app::workspace::geometry::names;
 use crate::input::Input;
 use crate::layout::differences::AFTER;
@@ -40,8 +38,6 @@ pub(super) enum Target {
     Window(WindowId),
     /// The row of a panel that starts at this position in a version of its text.
     Row(ViewId, Version, u64),
-    /// The project with this root.
-    Project(String),
     Session(String),
     Run(exec::Invocation),
 }
@@ -79,18 +75,13 @@ pub(super) fn rows(ws: &Workspace, view: ViewId) -> Entries {
     (0..panel::row_count(text)).filter_map(entry).collect()
 }
 
-/// Lists the windows with the most recently used first and the current one last. Those of other
-/// projects follow this project's.
+/// Lists the windows with the most recently used first and the current one last.
 pub(super) fn windows(ws: &Workspace, recent: &[WindowId]) -> Entries {
     let state = ws.state();
     let mut ids: Vec<_> = state.windows().map(|(id, _)| id).collect();
     ids.order_by_cached_key(|id| {
         let age = recent.iter().position(|other| other == id);
-        (
-            ws.last_window == Some(*id),
-            ws.is_elsewhere(*id),
-            age.unwrap_or(usize::MAX),
-        )
+        (ws.last_window == Some(*id), age.unwrap_or(usize::MAX))
     });
     let entry = |id| {
         if let Some(comparison) = state.comparison_of(id) {
@@ -139,44 +130,6 @@ pub(super) fn windows(ws: &Workspace, recent: &[WindowId]) -> Entries {
     entries
 }
 
-/// Lists the projects with the most recently used first and the current one last, then all windows.
-pub(super) fn projects(ws: &Workspace) -> Entries {
-    let projects = home::projects(ws);
-    let mut rows = Vec::new();
-    for &root in &projects.roots {
-        let own: Vec<_> = projects.windows(root).collect();
-        let is_current = ws.project() == Some(root);
-        let buffers: BTreeSet<_> = own
-            .iter()
-            .filter_map(|id| ws.state().buffer_of(ViewId::Body(*id)))
-            .gather();
-        let unsaved = buffers
-            .iter()
-            .filter_map(|id| ws.node().shown(*id))
-            .filter(|it| it.is_unsaved());
-        let unsaved = match unsaved.count() {
-            0 => String::new(),
-            count => format!("{count} unsaved; "),
-        };
-        let kind = if is_current {
-            "this project"
-        } else {
-            "project"
-        };
-        let label = last_component(root).trim_end_matches('/').into();
-        let item = item(label, format!("{unsaved}{kind} in {root}"));
-        let age = ws.recent.all().iter().position(|id| own.contains(id));
-        if is_current || !own.is_empty() {
-            rows.push(((is_current, age.unwrap_or(usize::MAX)), item, root));
-        }
-    }
-    rows.order_by_key(|(rank, ..)| *rank);
-    let rows = rows
-        .into_iter()
-        .map(|(_, item, root)| (item, Target::Project(root.into())));
-    rows.chain(windows(ws, ws.recent.all())).collect()
-}
-
 /// Labels a tool's window with its title, and moves its directory to the detail.
 fn name_by_title(ws: &Workspace, window: WindowId, item: &mut Item) {
     let has_titles =
@@ -217,27 +170,26 @@ pub(super) fn peers(ws: &Workspace) -> Entries {
     ws.peers.others.iter().map(entry).collect()
 }
 
-/// Lists the sessions with the current one last.
-pub(super) fn sessions(sessions: &[SessionInfo], current: &str) -> Entries {
-    let entry = |session: &SessionInfo| {
+/// Lists the sessions with the most recently used first and the current one last.
+pub(super) fn sessions(mut sessions: Vec<SessionInfo>, current: &str) -> Entries {
+    sessions.order_by_key(|session| (session.label == current, Reverse(session.recency)));
+    let entry = |session: SessionInfo| {
         let plural = if session.windows == 1 { "" } else { "s" };
         let mut detail = format!("{} window{plural}", session.windows);
         if !session.modified.is_empty() {
             detail += &format!(", {} unsaved", session.modified.len());
         }
+
+        let mut attachments = session.attachments.iter();
         if session.label == current {
             detail += ", current";
-        } else if session
-            .attachments
-            .iter()
-            .any(|(_, kind, ..)| *kind == AttachmentKind::Ui)
-        {
+        } else if attachments.any(|(_, kind, ..)| *kind == AttachmentKind::Ui) {
             detail += ", attached";
         }
-        let item = item(session.label.clone(), detail);
-        (item, Target::Session(session.label.clone()))
+        detail.extend(session.project.iter().flat_map(|root| [", in ", root]));
+
+        let label = names::session_title(&session.label, session.project.as_deref());
+        (item(label, detail), Target::Session(session.label))
     };
-    let mut entries: Entries = sessions.iter().map(entry).collect();
-    entries.order_by_key(|(item, _)| item.label == current);
-    entries
+    sessions.into_iter().map(entry).collect()
 }

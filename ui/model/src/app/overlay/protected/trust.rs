@@ -338,10 +338,8 @@ impl TrustPrompt {
     }
 
     fn next_question(&self, ws: &Workspace) -> Option<Question> {
-        // Another UI may be working in another project.
-        let is_near = |root: &str| !ws.session.has_company() || questions::is_here(ws, root);
         // Looking at a library is no reason to trust it. A command that needs that still asks.
-        let is_relevant = |root: &str| is_near(root) && !questions::is_library(ws, root);
+        let is_relevant = |root: &str| !questions::is_library(ws, root);
         open_questions(ws).find(|question| {
             let is_new = question
                 .topic()

@@ -117,7 +117,7 @@ pub(super) fn in_each(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next
     in_files(call, [start].into_iter().chain(rest))
 }
 
-/// Runs a command in the open files of this UI's project.
+/// Runs a command in the open files.
 pub(super) fn in_open_files(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
     let paths = windows::listed(scene);
     in_files(

@@ -278,11 +278,10 @@ fn leave_anyway() -> Step {
     Step::Repeat([apex("Exit"), Step::Barrier, apex("Exit")].into(), 1)
 }
 
-/// Spares the files of other projects, whose changes the user cannot see.
 fn discard_all(scene: &Scene<'_>) -> Step {
     let state = scene.ws.state();
-    let is_here = |id: &BufferId| state.windows_of(*id).any(|it| !scene.ws.is_elsewhere(it));
-    discard(scene, state.buffers().map(|(id, _)| id).filter(is_here))
+    let has_window = |id: &BufferId| state.windows_of(*id).next().is_some();
+    discard(scene, state.buffers().map(|(id, _)| id).filter(has_window))
 }
 
 /// Returns the step that takes back this UI's unsaved edits in some buffers.

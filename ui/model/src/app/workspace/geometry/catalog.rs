@@ -1,4 +1,4 @@
-//! The project's windows, sorted into those for panes, those for the panel and tools' panels.
+//! The session's windows, sorted into those for panes, those for the panel and tools' panels.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -46,8 +46,6 @@ pub(crate) struct Catalog {
     pub(crate) documents: BTreeSet<WindowId>,
     /// The windows that the panel shows.
     pub(crate) outputs: BTreeSet<WindowId>,
-    /// The same in other projects.
-    pub(crate) outputs_elsewhere: BTreeSet<WindowId>,
     /// The panels of tools. They have no tabs.
     pub(crate) docked: BTreeSet<WindowId>,
     /// One for each buffer: the documents, then the outputs. A new one comes last among them.
@@ -98,21 +96,13 @@ impl Catalog {
         Some(())
     }
 
-    /// Follows the session. `changed` are the windows that have joined or left `elsewhere`.
-    pub(super) fn update(
-        &mut self,
-        state: &State,
-        elsewhere: &BTreeSet<WindowId>,
-        mut changed: BTreeSet<WindowId>,
-    ) {
-        let sets = [
-            &self.documents,
-            &self.outputs,
-            &self.outputs_elsewhere,
-            &self.docked,
-        ];
-        changed
-            .extend(state.changed_windows(&mut self.bookmark, sets.into_iter().flatten().copied()));
+    /// Follows the session.
+    pub(super) fn update(&mut self, state: &State) {
+        let known = [&self.documents, &self.outputs, &self.docked]
+            .into_iter()
+            .flatten();
+        let changed =
+            BTreeSet::from_iter(state.changed_windows(&mut self.bookmark, known.copied()));
         if changed.is_empty() {
             return;
         }
@@ -122,19 +112,13 @@ impl Catalog {
         for &window in &changed {
             let is_docked = state.any_dock_of(ViewId::Body(window)).is_some();
             let is_output = !is_docked && is_output(state, window);
-            let is_elsewhere = elsewhere.contains(&window);
-            let is_here = placed.contains(&window) && !is_elsewhere && !state.is_side(window);
+            let is_here = placed.contains(&window) && !state.is_side(window);
             include(
                 &mut self.documents,
                 window,
                 is_here && !is_docked && !is_output,
             );
             include(&mut self.outputs, window, is_here && is_output);
-            include(
-                &mut self.outputs_elsewhere,
-                window,
-                is_elsewhere && is_output,
-            );
             include(&mut self.docked, window, is_here && is_docked);
             let old = self.remove_tab(window);
             let heirs = old.iter().flat_map(|tab| state.windows_of(tab.buffer));
@@ -147,7 +131,7 @@ impl Catalog {
             self.add_tab(state, window, arrival);
         }
         #[cfg(test)]
-        self.check(state, elsewhere);
+        self.check(state);
     }
 
     fn index_of(&self, rank: Rank) -> usize {
@@ -192,17 +176,14 @@ impl Catalog {
 
     /// Compares the result with that of reading the whole session.
     #[cfg(test)]
-    fn check(&self, state: &State, elsewhere: &BTreeSet<WindowId>) {
+    fn check(&self, state: &State) {
         let listed = state
             .layout()
             .into_iter()
             .flat_map(Layout::windows)
             .filter(|window| {
                 let is_docked = state.any_dock_of(ViewId::Body(*window)).is_some();
-                !elsewhere.contains(window)
-                    && !self.unlisted.contains(window)
-                    && !state.is_side(*window)
-                    && !is_docked
+                !self.unlisted.contains(window) && !state.is_side(*window) && !is_docked
             });
         let buffers = listed.filter_map(|window| state.buffer_of(ViewId::Body(window)));
         let names: BTreeMap<_, _> = buffers

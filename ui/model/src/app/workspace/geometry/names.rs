@@ -5,6 +5,7 @@ use apex_replica::ids::{ViewId, WindowId};
 use apex_replica::model::buffer::{is_errors_name, is_recovered_name};
 use apex_replica::model::entry::BufferKind;
 use apex_replica::model::state::State;
+use apex_replica::protocol::projects::MAIN_SESSION;
 
 use super::catalog::{STDIN_WINDOW, is_output_terminal, last_component, terminal_project};
 use crate::view::file_row::shortened;
@@ -97,6 +98,15 @@ pub(crate) fn words_of(name: &str) -> String {
         previous = c;
     }
     words.trim().into()
+}
+
+/// Returns the name of a session's project, and of the session if that tells the user more.
+pub(crate) fn session_title(session: &str, root: Option<&str>) -> String {
+    match root.map(|root| last_component(root).trim_end_matches('/')) {
+        Some(name) if session == MAIN_SESSION || session.starts_with(name) => name.into(),
+        Some(name) => format!("{session}:{name}"),
+        None => session.into(),
+    }
 }
 
 #[cfg(test)]

@@ -14,16 +14,14 @@ use apex_replica::model::state::State;
 use super::catalog::{Catalog, is_help, last_component, terminal_project};
 use super::fronts::Fronts;
 use super::names::{self, transcript_of};
-use super::projects::{Visit, body};
 use super::recent::RecentWindows;
-use super::scope::Scope;
 use crate::layout::docks::{Docked, Docks};
 use crate::layout::panes::Arrangement;
 use crate::layout::tree::{Axis, PANE_COUNT_MAX, Tree};
+use crate::view::metrics::text_of;
 
 #[derive(Debug, Default)]
 pub(crate) struct Panes {
-    pub(crate) scope: Scope,
     pub(crate) catalog: Catalog,
     pub(crate) shown: Arrangement,
     /// The window whose pane had the focus last.
@@ -70,7 +68,7 @@ impl Panes {
         recent.find(is_terminal).or_else(first)
     }
 
-    /// Follows closed windows, the focus, and this UI's project or else the session's.
+    /// Follows closed windows and the focus. `project` is this UI's, if it has one.
     pub(crate) fn update(
         &mut self,
         state: &State,
@@ -92,27 +90,8 @@ impl Panes {
             };
             self.shown.docks = Docks::with_sizes(PANEL_SIZES.get(top).unwrap_or_default());
         }
-        let root = project.or_else(|| USER_PROJECT.get(top));
-        let has_moved = !self.scope.is(root, project.is_some());
-        let mut keeps_panes = true;
-        if has_moved {
-            keeps_panes = self.enter(state, root, project.is_some());
-        }
-        if self.scope.update(state, !self.ignores_new) {
-            // A rename, or another UI's nested project, must not take a file off the screen.
-            if keeps_panes {
-                self.shown
-                    .panes()
-                    .into_iter()
-                    .for_each(|window| self.adopt(window));
-            }
-        }
-        if let Some(window) = focus {
-            self.adopt(window);
-        }
-        let moved = std::mem::take(&mut self.scope.moved);
-        self.catalog.update(state, &self.scope.elsewhere, moved);
-        let docks = self.open_docks(state, focus, is_first || has_moved || !self.ignores_new);
+        self.catalog.update(state);
+        let docks = self.open_docks(state, focus, is_first || !self.ignores_new);
         for window in self.shown.panes() {
             if !self.catalog.documents.contains(&window) {
                 self.vacate(window, recent);
@@ -150,6 +129,7 @@ impl Panes {
 
         if !self.is_isolated {
             // Waiting for the project would shift the tabs under the pointer once it is known.
+            let root = project.or_else(|| USER_PROJECT.get(top));
             self.list_first_screen(state, root.unwrap_or_else(|| state.user_directory()));
         }
     }
@@ -163,33 +143,6 @@ impl Panes {
             let is_shown = self.shown.in_pane(window);
             self.catalog.set_listed(state, window, is_shown);
         }
-    }
-
-    /// Changes the project. Returns whether it has panes to restore.
-    fn enter(&mut self, state: &State, root: Option<&str>, is_own: bool) -> bool {
-        let current = self.visit();
-        let Some(visit) = self.scope.enter(state, root, is_own, current) else {
-            return false;
-        };
-        let is_unsaved = |window: &WindowId| body(state, *window).is_some_and(Buffer::is_unsaved);
-        self.active = visit.active;
-        self.shown.tree = visit.shown.tree.or(visit.active.map(Tree::Pane));
-        self.shown.panel = self.shown.panel.filter(is_unsaved).or(visit.shown.panel);
-        self.shown.zoomed = visit.shown.zoomed;
-        true
-    }
-
-    pub(crate) fn visit(&self) -> Visit {
-        Visit {
-            shown: self.shown.clone(),
-            active: self.active,
-            guests: self.scope.guests.clone(),
-        }
-    }
-
-    /// Brings a window into this project, from the next update on.
-    pub(crate) fn adopt(&mut self, window: WindowId) {
-        self.scope.adopt(window);
     }
 
     /// Brings the panels at the bottom that `is_wanted` to the front, from the next update on.
@@ -300,9 +253,7 @@ impl Panes {
         let help = used.iter().find(|window| is_help(state, **window));
         used.extend(help.and_then(|help| self.replaced.get(help)).copied());
         let copies = self.copies.iter().copied();
-        copies
-            .filter(|id| !used.contains(id) && !self.scope.elsewhere.contains(id))
-            .collect()
+        copies.filter(|id| !used.contains(id)).collect()
     }
 
     pub(crate) fn forget_copy(&mut self, window: WindowId) {
@@ -387,6 +338,10 @@ impl Panes {
             (None, tree) => *tree = None,
         }
     }
+}
+
+fn body(state: &State, window: WindowId) -> Option<&Buffer> {
+    text_of(state, ViewId::Body(window)).map(|(_, buffer)| buffer)
 }
 
 /// Returns whether a console's tool has closed it, and its field is empty.

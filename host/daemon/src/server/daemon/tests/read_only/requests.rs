@@ -63,6 +63,7 @@ fn denied_messages(editor: &Editor) -> Vec<ClientMessage> {
 fn inspections(editor: &Editor) -> Vec<Inspection> {
     vec![
         Inspection::Summary,
+        Inspection::Windows,
         Inspection::Text(editor.daemon.path("file")),
         Inspection::Hashes(SERVER),
         Inspection::Entries(Shard::Meta, Seq::new(1)),
@@ -90,6 +91,7 @@ fn denied_requests(editor: &Editor) -> Vec<Request> {
         DaemonRequest::SetTrust { action, directory: root(), is_explicit: true }.into(),
         DaemonRequest::ExistingFiles(vec![root()]).into(),
         Topic::Sessions.into(),
+        Topic::OtherSessions.into(),
         Topic::Commands.into(),
         Topic::Terminals.into(),
         Topic::WindowInput(window).into(),

@@ -1,0 +1,353 @@
+//! Each project has its own session.
+
+use std::fs;
+use std::path::PathBuf;
+
+use apex_tests::harness::home::{Patience, text};
+use apex_tests::harness::{Ended, Home, Pty};
+use serde_json::{Value, json};
+
+use super::{EXIT, UNDO};
+
+/// A user with the repositories `shop` and `blog`, each with the file `notes`.
+struct User(Home);
+
+impl User {
+    fn new() -> Self {
+        let user = Self(Home::new());
+        for project in ["shop", "blog"] {
+            fs::create_dir_all(user.path(project).join(".git")).unwrap();
+            fs::write(user.path(project).join("notes"), format!("of {project}\n")).unwrap();
+        }
+        user
+    }
+
+    fn path(&self, name: &str) -> PathBuf {
+        self.0.files().join(name)
+    }
+
+    fn configure(&self, settings: &str) {
+        let directory = self.0.path().join("config/apex");
+        fs::create_dir_all(&directory).unwrap();
+        fs::write(directory.join("settings.toml"), settings).unwrap();
+    }
+
+    fn run_in(&self, directory: &str, arguments: &[&str]) -> Ended {
+        let mut command = self.0.command(arguments);
+        Ended::new(command.current_dir(self.path(directory)).output().unwrap())
+    }
+
+    #[track_caller]
+    fn ok_in(&self, directory: &str, arguments: &[&str]) -> String {
+        let ended = self.run_in(directory, arguments);
+        assert_eq!(ended.code, Some(0), "{arguments:?}: {}", ended.stderr);
+        ended.text()
+    }
+
+    fn open_both(&self) {
+        self.ok_in("shop", &["open", "notes"]);
+        self.ok_in("blog", &["open", "notes"]);
+    }
+
+    fn screen(&self, directory: &str, arguments: &[&str]) -> Pty {
+        Pty::apex_of(&self.0, arguments, |command| {
+            command.cwd(self.path(directory));
+        })
+    }
+
+    /// Returns the rows of `apex ls`, which are in order of label.
+    fn sessions(&self) -> Vec<Value> {
+        self.0.json(&["ls", "--json"]).as_array().unwrap().clone()
+    }
+
+    fn session_of(&self, project: &str) -> Value {
+        let root = format!("{}/", text(&self.path(project)));
+        let mut sessions = self.sessions().into_iter();
+        sessions.find(|session| session["project"] == root).unwrap()
+    }
+
+    fn edit(&self, name: &str, command: &str) {
+        let window = self.0.window_id(name);
+        self.0
+            .ok(&["window", "-w", &window, "exec", "Edit", command]);
+    }
+
+    fn wait(what: &str, is_so: impl Fn() -> bool) {
+        let patience = Patience::new();
+        while !is_so() {
+            patience.check(|| what.into());
+        }
+    }
+
+    fn has_tools(&self, project: &str) -> bool {
+        let session = self.session_of(project);
+        let mut attachments = session["attachments"].as_array().unwrap().iter();
+        attachments.any(|attachment| attachment["name"] == "tidy")
+    }
+}
+
+#[test]
+fn the_first_project_takes_main_and_the_next_gets_its_own_session() {
+    let user = User::new();
+    user.open_both();
+    fs::create_dir(user.path("shop/src")).unwrap();
+    user.ok_in("shop/src", &["open", "new"]);
+    user.ok_in("shop", &["open", "../blog/other"]);
+    user.ok_in("blog", &["open", "../loose"]);
+
+    assert_eq!(user.sessions().len(), 2);
+    assert_eq!(user.session_of("shop")["label"], "main");
+    let blog = user.session_of("blog")["label"]
+        .as_str()
+        .unwrap()
+        .to_owned();
+    assert!(blog.starts_with("blog-"), "{blog}");
+    let files = |session: &str| {
+        let listed = user
+            .0
+            .json(&["--session", session, "ls", "--buffers", "--json"]);
+        let names = listed
+            .as_array()
+            .unwrap()
+            .iter()
+            .map(|it| it["name"].as_str().unwrap());
+        let mut names = Vec::from_iter(names.map(|name| name.replace(text(&user.0.files()), "")));
+        names.sort();
+        names.join(" ")
+    };
+    assert_eq!(files("main"), "/shop/ /shop/notes /shop/src/new");
+    assert_eq!(files(&blog), "/blog/ /blog/notes /blog/other /loose");
+}
+
+#[test]
+fn a_named_session_and_the_setting_keep_projects_together() {
+    let user = User::new();
+    for project in ["shop", "blog"] {
+        user.ok_in(project, &["--session", "both", "open", "notes"]);
+    }
+    assert_eq!(user.sessions().len(), 1);
+
+    user.configure("session.per-project = \"off\"");
+    user.open_both();
+    assert_eq!(user.sessions().len(), 2);
+}
+
+#[test]
+fn numbers_and_names_mean_the_same_from_any_directory() {
+    let user = User::new();
+    let buffers = ["shop", "blog"].map(|project| user.ok_in(project, &["open", "notes"]));
+    let terminal = user.ok_in("blog", &["term", "new", "echo started; cat"]);
+    // The first file takes the second along.
+    user.ok_in("blog", &["open", "notes", "../shop/guest"]);
+
+    for directory in ["shop", "blog", ".", "/"] {
+        for (project, buffer) in ["shop", "blog"].into_iter().zip(&buffers) {
+            let expected = format!("of {project}\n");
+            let window = user.0.window_id(&format!("{project}/notes"));
+            assert_eq!(
+                user.ok_in(directory, &["window", "-w", &window, "read"]),
+                expected
+            );
+            assert_eq!(user.ok_in(directory, &["cat", buffer.trim()]), expected);
+        }
+        assert!(
+            user.ok_in(directory, &["window", "ls"])
+                .contains("shop/guest")
+        );
+        assert_eq!(
+            user.ok_in(directory, &["cat", text(&user.path("shop/guest"))]),
+            ""
+        );
+        assert!(
+            user.ok_in(directory, &["term", "ls"])
+                .starts_with(terminal.trim())
+        );
+        user.ok_in(directory, &["term", "wait", terminal.trim(), "started"]);
+    }
+
+    let window = user.0.window_id("blog/notes");
+    let named = user.run_in(
+        "blog",
+        &["--session", "main", "window", "-w", &window, "read"],
+    );
+    assert_eq!(named.code, Some(2));
+}
+
+#[test]
+fn a_number_that_two_sessions_have_is_refused() {
+    let user = User::new();
+    let first = user.ok_in("shop", &["--session", "main", "open", "notes"]);
+    assert_eq!(user.ok_in("blog", &["--project", "open", "notes"]), first);
+
+    let ended = user.run_in("blog", &["cat", first.trim()]);
+    assert!(
+        ended.stderr.contains("both have the number"),
+        "{}",
+        ended.stderr
+    );
+    assert_eq!(
+        user.ok_in("blog", &["--project", "cat", first.trim()]),
+        "of blog\n"
+    );
+}
+
+#[test]
+fn a_ui_switches_projects_without_losing_a_key_and_warns_of_all_unsaved_text() {
+    let user = User::new();
+    let mut screen = user.screen("shop", &["notes"]);
+    screen.wait_for("of shop");
+    screen.keys("unsaved ");
+    screen.keys("\x0bPblog");
+    screen.wait_for("open this folder as a project");
+    screen.keys("\r");
+    screen.wait_gone("unsaved of shop");
+    screen.wait_for(" blog ");
+    assert_eq!(user.sessions().len(), 2);
+
+    screen.keys(EXIT);
+    screen.wait_for("shop/notes");
+    screen.wait_for("Go to shop");
+    screen.keys("\x1b[27u");
+    screen.wait_gone("Go to shop");
+
+    screen.keys("\x0bP");
+    screen.wait_for("1 unsaved");
+    screen.keys("\rahead ");
+    screen.wait_for("unsaved ahead of shop");
+}
+
+#[test]
+fn a_ui_shows_the_project_of_its_file_and_leaves_the_other_ui_alone() {
+    let user = User::new();
+    let mut shop = user.screen("shop", &["notes"]);
+    shop.wait_for("of shop");
+    shop.keys("mine ");
+    shop.wait_for("mine of shop");
+
+    let mut blog = user.screen("shop", &["../blog/notes"]);
+    blog.wait_for("of blog");
+    blog.wait_for(" blog ");
+    blog.keys("\x1b[19~New ../shop/notes\r");
+    blog.wait_for("notes has unsaved changes in the session main");
+    assert!(!shop.text().contains("blog"), "{}", shop.text());
+
+    let ended = user.run_in("blog", &["open", "notes", "../shop/notes"]);
+    assert!(
+        ended.stderr.contains("unsaved changes in the session main"),
+        "{}",
+        ended.stderr
+    );
+}
+
+#[test]
+fn the_tools_of_an_unused_project_stop_and_return_and_its_shell_stays() {
+    let user = User::new();
+    user.configure("session.idle-seconds = 1");
+    user.0.install("tidy");
+    let shop = user.screen("shop", &["notes"]);
+    shop.wait_for("of shop");
+    user.0.ok(&["tool", "grant", "tidy"]);
+    let terminal = user.ok_in("blog", &["term", "new", "cat"]);
+    user.ok_in("blog", &["open", "notes"]);
+    user.edit("blog/notes", "1 c/unsaved  \\n/");
+
+    User::wait("the tools of shop have not started", || {
+        user.has_tools("shop")
+    });
+    User::wait("the tools of blog still run", || !user.has_tools("blog"));
+    assert!(user.has_tools("shop"));
+
+    user.0.ok(&["put", "blog/notes"]);
+    let is_tidied = || fs::read_to_string(user.path("blog/notes")).unwrap() == "unsaved\n";
+    User::wait("the save has missed its tool", is_tidied);
+    user.0.ok(&["term", "send", terminal.trim(), "alive"]);
+    user.0.ok(&["term", "wait", terminal.trim(), "alive"]);
+}
+
+#[test]
+fn a_project_is_listed_after_a_restart_and_restored_when_it_is_needed() {
+    let user = User::new();
+    user.open_both();
+    user.edit("blog/notes", "1 c/unsaved\\n/");
+    let (before, window) = (user.session_of("blog"), user.0.window_id("blog/notes"));
+    let id = before["id"].as_str().unwrap();
+    let summary = user
+        .0
+        .path()
+        .join(format!("state/apex/sessions/{id}/summary.json"));
+
+    user.0.ok(&["daemon", "restart"]);
+    assert_eq!(user.session_of("blog"), before);
+    assert_eq!(before["modified"], json!([user.path("blog/notes")]));
+    assert!(summary.exists());
+    assert_eq!(
+        user.ok_in("shop", &["window", "-w", &window, "read"]),
+        "unsaved\n"
+    );
+    assert!(!summary.exists());
+
+    user.0.ok(&["daemon", "restart"]);
+    user.0
+        .ok(&["rename", before["label"].as_str().unwrap(), "posts"]);
+    assert_eq!(user.session_of("blog")["label"], "posts");
+    user.0.ok(&["daemon", "restart"]);
+    user.0.ok(&["kill", "posts"]);
+    assert_eq!(user.sessions().len(), 1);
+    assert_eq!(user.ok_in("blog", &["open", "notes"]).lines().count(), 1);
+    assert_eq!(user.0.ok(&["cat", "blog/notes"]), "of blog\n");
+}
+
+#[test]
+fn projects_find_their_sessions_again_without_the_table() {
+    let user = User::new();
+    user.open_both();
+    let before = user.sessions();
+    user.0.ok(&["daemon", "stop"]);
+    fs::write(user.0.path().join("state/apex/projects.json"), "{").unwrap();
+
+    user.ok_in("blog", &["open", "notes"]);
+    user.ok_in("shop", &["open", "notes"]);
+    assert_eq!(user.sessions(), before);
+}
+
+#[test]
+fn projects_that_share_main_stay_whole_until_they_are_separated() {
+    let user = User::new();
+    user.0
+        .ok(&["--session", "main", "open", "shop/notes", "blog/notes"]);
+    let terminal = user.ok_in("shop", &["--session", "main", "term", "new", "cat"]);
+    user.edit("shop/notes", "1 i/unsaved /");
+    user.0.ok(&["daemon", "restart"]);
+
+    let mut screen = user.screen("blog", &["notes"]);
+    screen.wait_for("several projects share this session");
+    assert_eq!(user.sessions().len(), 1);
+    let window = user.0.window_id("shop/notes");
+    screen.keys("\x1b[19~Separate\r");
+    screen.wait_for("made a session for");
+    screen.wait_gone("several projects share");
+    let main = || user.0.ok(&["--session", "main", "window", "ls"]);
+    User::wait("main has not closed the window", || {
+        !main().contains("shop/notes")
+    });
+
+    user.0.ok(&["daemon", "restart"]);
+    assert_eq!(user.session_of("blog")["label"], "main");
+    assert_eq!(
+        user.0.ok(&["window", "-w", &window, "read"]),
+        "unsaved of shop\n"
+    );
+    user.0.ok(&["term", "send", terminal.trim(), "alive"]);
+    let mut shop = user.screen("shop", &["notes"]);
+    shop.wait_for("unsaved of shop");
+    assert!(!shop.text().contains("blog"), "{}", shop.text());
+    shop.keys(UNDO);
+    shop.wait_gone("unsaved of shop");
+
+    let again = user.0.run(&["window", "-w", &window, "exec", "Separate"]);
+    assert!(
+        again.stderr.contains("nothing to separate"),
+        "{}",
+        again.stderr
+    );
+}
