@@ -9,8 +9,8 @@ use apex_tests::bench::table::Table;
 use apex_tests::bench::tools::{self, Amount};
 use apex_tests::bench::trace::{NAMES, Trace};
 use apex_tests::bench::{
-    edit, entries, followers, history, idle, journal, link, open, recovery, run, selections,
-    session, terminals, typists, vim,
+    edit, entries, followers, history, idle, journal, link, open, projects, recovery, run,
+    selections, session, terminals, typists, vim,
 };
 use apex_tests::harness::Home;
 use apex_tests::harness::deadlines::{Deadline, with_real};
@@ -234,6 +234,13 @@ fn the_recovery_bench_has_every_entry_again() {
 }
 
 #[test]
+fn the_projects_bench_finds_every_session_and_switches() {
+    let mut user = projects::User::new(2, &[]).unwrap();
+    user.start().unwrap();
+    assert_eq!(user.switch(1).unwrap().count(), 1);
+}
+
+#[test]
 fn the_attach_bench_comes_leads_and_comes_back() {
     let (apex, tmux) = attach::attach(10, 1).unwrap();
     assert_eq!(apex.count(), 1);
@@ -253,7 +260,7 @@ fn an_unknown_bench_is_told_with_those_that_are() {
                  selections, highlight, colours, lsp, terminals, tools, entries, beside, \
                  languages, journal, history, timeline, take-back, closing, followers, attach, \
                  open, files, global, reload, link, find, diff, compare, status, tree, idle, \
-                 memory, large, scripts, filter, running, recovery, session";
+                 memory, large, scripts, filter, running, recovery, projects, session";
     assert!(error.ends_with(known), "{error}");
 }
 

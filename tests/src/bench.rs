@@ -57,6 +57,8 @@ pub mod followers;
 
 pub mod recovery;
 
+pub mod projects;
+
 pub mod attach;
 
 pub mod open;
@@ -107,7 +109,7 @@ pub use apex_core_bench::{edit, stats, table, trace};
 pub use self::error::BenchError;
 
 /// The benches, in the order in which they run.
-pub const NAMES: [&str; 44] = [
+pub const NAMES: [&str; 45] = [
     "edit",
     "scale",
     "snapshot",
@@ -151,6 +153,7 @@ pub const NAMES: [&str; 44] = [
     "filter",
     "running",
     "recovery",
+    "projects",
     "session",
 ];
 
@@ -234,6 +237,7 @@ pub fn run(name: &str, out: &mut impl Write) -> Result<(), BenchError> {
         "memory" => memory::run()?,
         "large" => large::run(100_000_000)?,
         "recovery" => recovery::run(10_000_000)?,
+        "projects" => projects::run()?,
         "session" => return session::run_all(show),
         _ => {
             let words = format!("there is no bench `{name}`; there are {}", NAMES.join(", "));
