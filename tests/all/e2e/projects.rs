@@ -311,6 +311,27 @@ fn projects_find_their_sessions_again_without_the_table() {
 }
 
 #[test]
+fn the_table_is_written_again_only_if_it_has_been_removed() {
+    let user = User::new();
+    user.open_both();
+    let table = user.0.path().join("state/apex/projects.json");
+    let lock = user.0.path().join("state/apex/sessions/lock");
+    let written_at = || {
+        // The daemon answers only after it has stored the table.
+        user.sessions();
+        table.metadata().unwrap().modified().unwrap()
+    };
+
+    let before = written_at();
+    fs::remove_file(&lock).unwrap();
+    User::wait("the removal was not noticed", || lock.exists());
+    assert_eq!(written_at(), before);
+
+    fs::remove_file(&table).unwrap();
+    User::wait("the table is still missing", || table.exists());
+}
+
+#[test]
 fn projects_that_share_main_stay_whole_until_they_are_separated() {
     let user = User::new();
     user.0

@@ -426,7 +426,8 @@ impl Daemon {
     async fn check_journals(&mut self) {
         self.state_watch.renew().await;
         self.config.paths.publish();
-        self.are_roots_stored &= self.roots.is_empty();
+        // Replacing the table counts as a removal too, so it is written again only if it is gone.
+        self.are_roots_stored &= self.roots.is_empty() || self.config.paths.projects().exists();
         for session in self.sessions.handles() {
             drop(session.ask(queue::Input::VerifyJournal));
         }
