@@ -13,6 +13,9 @@
 //! 4. A session whose project contains the working directory.
 //! 5. The working directory itself.
 //! 6. The path's directory.
+//!
+//! A file that a script opens for a UI would not be seen in a new session. So if the file's project
+//! has none, it goes to the UI of the working directory's project, as any file from elsewhere does.
 
 use std::path::Path;
 
@@ -115,17 +118,34 @@ impl Located {
         }
     }
 
-    /// Applies the rules above. `known` are the roots of the projects that have a session.
-    pub(crate) fn decide(&self, known: &[&str]) -> Option<Decision> {
+    /// Applies the rules above. `known` are the roots of the projects that have a session, and
+    /// `attended` those that also have a UI, the most recent last.
+    pub(crate) fn decide(&self, known: &[&str], attended: &[&str]) -> Option<Decision> {
         let of_directory = self.project_of_directory(known);
-        let root = self
+        let is_of_directory = |root: &Root| {
+            let own = of_directory.as_ref();
+            own.is_some_and(|own| own.real == root.real)
+        };
+        let mut root = self
             .project_of_path(known)
             .or_else(|| of_directory.clone())
             .or_else(|| self.path.as_ref()?.root.clone())?;
-        let is_of_directory = of_directory.is_some_and(|other| other.real == root.real);
+
+        let would_be_unseen = self.query.usage == SessionUsage::Show
+            && !is_of_directory(&root)
+            && !known.contains(&root.real.as_str());
+        if would_be_unseen {
+            let host = match &of_directory {
+                Some(own) if own.is_marked || known.contains(&own.real.as_str()) => {
+                    attended.iter().find(|root| **root == own.real)
+                }
+                _ => attended.last(),
+            };
+            root = host.map_or(root, |host| Root::known(host));
+        }
         Some(Decision {
+            is_of_directory: is_of_directory(&root),
             root,
-            is_of_directory,
         })
     }
 
@@ -208,7 +228,8 @@ mod tests {
                 usage: SessionUsage::Open,
             });
             let known = Vec::from_iter(known.split_terminator(' ').map(absolute));
-            let decision = located.decide(&Vec::from_iter(known.iter().map(String::as_str)));
+            let known = Vec::from_iter(known.iter().map(String::as_str));
+            let decision = located.decide(&known, &known);
             let root = decision.map(|decision| decision.root.real.replace(&top, ""));
             assert_eq!(
                 root.as_deref().unwrap_or("none"),

@@ -240,6 +240,23 @@ fn a_ui_shows_the_project_of_its_file_and_leaves_the_other_ui_alone() {
 }
 
 #[test]
+fn a_script_shows_a_file_in_the_running_ui_unless_it_works_in_that_files_project() {
+    let user = User::new();
+    let shop = user.screen("shop", &["notes"]);
+    shop.wait_for("of shop");
+
+    for (directory, file) in [("shop", "../blog/first"), (".", "blog/second")] {
+        fs::write(user.path(directory).join(file), format!("in {file}")).unwrap();
+        user.ok_in(directory, &["open", file]);
+        shop.wait_for(&format!("in {file}"));
+    }
+    assert_eq!(user.sessions().len(), 1);
+
+    user.ok_in("blog", &["open", "notes"]);
+    assert_ne!(user.session_of("blog")["label"], "main");
+}
+
+#[test]
 fn the_tools_of_an_unused_project_stop_and_return_and_its_shell_stays() {
     let user = User::new();
     user.configure("session.idle-seconds = 1");

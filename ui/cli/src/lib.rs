@@ -432,7 +432,7 @@ fn need(arguments: &Arguments, context: &Context) -> Result<Option<Need>, CliErr
     };
     let of_directory = || Subject::Nothing.existing(Missing::Fail);
     Ok(Some(match command {
-        Command::Open(open) => open.subject(context)?.opening(),
+        Command::Open(open) => open.subject(context)?.showing(),
         Command::Mcp(mcp) => mcp.subject(context)?.opening(),
         Command::Win(_) => Subject::Nothing.opening(),
         Command::Compare(_) => wait::need(),

@@ -54,6 +54,14 @@ impl Subject {
         }
     }
 
+    /// Returns the need of a command that opens a file for a UI to show.
+    pub(crate) fn showing(self) -> Need {
+        Need {
+            usage: SessionUsage::Show,
+            ..self.opening()
+        }
+    }
+
     /// Returns the need of a command that works with what is open already.
     pub(crate) const fn existing(self, missing: Missing) -> Need {
         Need {

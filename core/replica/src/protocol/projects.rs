@@ -27,6 +27,8 @@ pub enum SessionUsage {
     Existing,
     /// It opens a window.
     Open,
+    /// It opens a file for a UI to show, and is no UI itself.
+    Show,
     /// It opens the directory as a project, even if that is inside another one.
     OpenFolder,
 }

@@ -175,7 +175,9 @@ impl DaemonHandle {
     async fn choose(&self, reply: Reply, query: SessionQuery) {
         let free_main = match query.usage {
             SessionUsage::Existing => None,
-            SessionUsage::Open | SessionUsage::OpenFolder => self.copy_free_main().await,
+            SessionUsage::Open | SessionUsage::Show | SessionUsage::OpenFolder => {
+                self.copy_free_main().await
+            }
         };
         let looking = tasks::run_blocking(move || {
             let tenants = free_main.map(|main| separation::projects_in(&main.state));

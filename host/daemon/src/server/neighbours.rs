@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use apex_replica::ids::SessionId;
 use apex_replica::protocol::event::TypedTopic;
 use apex_replica::protocol::projects::UnsavedElsewhere;
+use apex_replica::sort::Sort;
 
 use super::sessions::Sessions;
 use crate::channels::daemon::Occupancy;
@@ -48,6 +49,14 @@ impl Neighbours {
             }
         }
         self.occupancies.clone_from(reports);
+    }
+
+    /// Returns the sessions that have a UI, the most recent last.
+    pub(super) fn attended(&self) -> Vec<SessionId> {
+        let reports = self.occupancies.iter().filter(|(_, report)| report.has_ui);
+        let mut sessions = Vec::from_iter(reports.map(|(id, _)| *id));
+        sessions.order_by_key(|id| self.recencies.get(id).copied());
+        sessions
     }
 
     /// Sends each subscriber its list, at first and whenever that has changed.

@@ -40,7 +40,10 @@ impl Daemon {
         }
 
         let known = Vec::from_iter(self.roots.values().flatten().map(String::as_str));
-        let decision = located.decide(&known);
+        let attended = self.neighbours.attended().into_iter();
+        let attended = attended.filter_map(|id| self.roots.get(&id)).flatten();
+        let attended = Vec::from_iter(attended.map(String::as_str));
+        let decision = located.decide(&known, &attended);
         let session = match &decision {
             Some(decision) => self.session_for(&decision.root, located.query.usage)?,
             None => None,
