@@ -2,7 +2,7 @@
 
 use apex_commands::exec::{Engine, Invocation, Kind, Resolution, Saving, Sequel, Step};
 use apex_replica::ids::ViewId;
-use apex_replica::model::buffer::Buffer;
+use apex_replica::model::buffer::{Buffer, is_recovered_name};
 use apex_replica::model::entry::{ApplyLimits, BufferKind, BufferOp};
 use apex_replica::replica::anchor::Revision;
 use apex_replica::replica::sharing;
@@ -105,15 +105,18 @@ impl ExitGuard {
             }
         }
 
-        // They come first, because the end of the list may be cut off and no tab shows them.
         let elsewhere =
             Vec::from_iter(ws.neighbours.unattended().flat_map(neighbours::short_names));
-        is_new |= elsewhere
+        let mut in_progress = elsewhere.clone();
+        // Recovered text is no work in progress. It stays, and the farewell names it.
+        in_progress.retain(|name| !is_recovered_name(name));
+        is_new |= in_progress
             .iter()
             .any(|name| !self.warned_elsewhere.contains(name));
-        self.warned_elsewhere.clone_from(&elsewhere);
-        count += elsewhere.len();
-        names.splice(..0, elsewhere.iter().cloned());
+        self.warned_elsewhere.clone_from(&in_progress);
+        count += in_progress.len();
+        // They come first, because the end of the list may be cut off and no tab shows them.
+        names.splice(..0, in_progress);
 
         let is_offline = ws.session.is_offline();
         let state = if is_offline {
@@ -180,7 +183,9 @@ pub(crate) fn steps(ws: &Workspace, view: ViewId) -> Vec<Step> {
 
     let save = Step::new("Save all and quit", Invocation::Resolve(answer));
     let quit = Step::command("Quit without saving", view, "Exit");
-    let visit = ws.neighbours.unattended().next().map(|other| {
+    let mut others = ws.neighbours.unattended();
+    let busy = others.find(|other| other.names.iter().any(|name| !is_recovered_name(name)));
+    let visit = busy.map(|other| {
         let label = format!("Go to {}", neighbours::project_name(other));
         Step::command(&label, view, format!("Sessions {}", other.label))
     });

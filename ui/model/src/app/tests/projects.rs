@@ -135,6 +135,15 @@ fn exit_warns_once_of_unsaved_files_in_a_project_without_a_ui() {
 }
 
 #[test]
+fn recovered_text_of_another_project_is_only_named_in_the_farewell() {
+    let mut world = split();
+    report_unsaved(&mut world, "/u/+Recovered", false);
+    world.input(0, Input::command("Exit"));
+    let farewell = world.uis[0].left.clone().unwrap();
+    assert!(farewell.ends_with(": u/+Recovered"), "{farewell}");
+}
+
+#[test]
 fn exit_leaves_the_warning_to_the_ui_of_the_other_project() {
     let mut world = split();
     report_unsaved(&mut world, "/u/c", true);
