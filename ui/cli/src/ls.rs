@@ -300,6 +300,7 @@ mod tests {
         assert_eq!(
             sessions_text(&sessions()),
             "main  3 windows  00000000-0000-0000-0000-000000000007\n    \
+             project /src/\n    \
              2   tool  tidy\n    \
              11  ui    apex@host  leads\n    \
              modified /src/a b.rs\n\
@@ -318,6 +319,7 @@ mod tests {
             serde_json::json!({
                 "label": "main",
                 "id": "00000000-0000-0000-0000-000000000007",
+                "project": "/src/",
                 "windows": 3,
                 "leader": 11,
                 "attachments": [
