@@ -439,17 +439,16 @@ fn need(arguments: &Arguments, context: &Context) -> Result<Option<Need>, CliErr
         Command::Term(term) => term.need(context),
         Command::Web(web) if web.is_sessionless() => return Ok(None),
         Command::Web(web) if web.is_start() => Subject::Nothing.opening(),
+        Command::Web(_) => Subject::Nothing.existing(Missing::Untouched),
         Command::Cat(cat) => lookup::subject(context, &cat.buffer)?.existing(Missing::Fail),
         Command::Put(put) => lookup::subject(context, &put.buffer)?.existing(Missing::Fail),
         Command::History(history) => history.subject(context)?.existing(Missing::Start),
         Command::Window(window) => window.subject().existing(Missing::Fail),
         Command::Log(log) => Subject::of_shard(log.shard).existing(Missing::Fail),
         Command::Ls(ls) if ls.buffers => of_directory(),
-        Command::Hash(_)
-        | Command::Notify(_)
-        | Command::Set(_)
-        | Command::Settings(_)
-        | Command::Web(_) => of_directory(),
+        Command::Hash(_) | Command::Notify(_) | Command::Set(_) | Command::Settings(_) => {
+            of_directory()
+        }
         Command::Completions(_)
         | Command::Daemon(_)
         | Command::Doctor(_)

@@ -140,10 +140,10 @@ pub(super) async fn select(context: &mut Context, need: Need) -> Result<(), CliE
     Ok(())
 }
 
-/// Returns `None` if no daemon runs. The command itself reports that, if it needs one.
+/// Returns `None` if no daemon of this protocol runs. The command reports that, if it needs one.
 async fn connect(context: &Context, missing: Missing) -> Result<Option<Asker>, CliError> {
     match Asker::connect(context, missing).await {
-        Err(CliError::Link(LinkError::NoDaemon { .. })) => Ok(None),
+        Err(CliError::Link(LinkError::NoDaemon { .. } | LinkError::Mismatch { .. })) => Ok(None),
         connected => connected.map(Some),
     }
 }

@@ -82,7 +82,12 @@ impl Arguments {
     pub(super) const fn is_sessionless(&self) -> bool {
         matches!(
             self.action,
-            Action::Preferences | Action::Renew | Action::Transfer
+            Action::Preferences
+                | Action::Renew
+                | Action::Transfer
+                | Action::Status { .. }
+                | Action::Stop { all: true, .. }
+                | Action::Revoke { all: true, .. }
         )
     }
 }
