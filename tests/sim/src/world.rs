@@ -113,7 +113,8 @@ pub(crate) struct World {
     storage: Storage,
     links: BTreeMap<ConnectionId, Link>,
     last_link: u64,
-    processes: BTreeMap<u64, Process>,
+    /// Each is taken out for every event, and is too large to copy that often.
+    processes: BTreeMap<u64, Box<Process>>,
     last_process: u64,
     /// Which process is in each slot: first the screens, then the tools.
     slots: Vec<Option<u64>>,

@@ -31,7 +31,7 @@ impl World {
         self.slots[slot] = Some(id);
         let hello = process.client.hello();
         self.say(&mut process, vec![hello]);
-        self.processes.insert(id, process);
+        self.processes.insert(id, Box::new(process));
     }
 
     pub(super) fn connect(&mut self, process: u64, kind: AttachmentKind) -> ConnectionId {
@@ -309,6 +309,6 @@ impl World {
             let at_us = self.now_us + 100_000 + id % 7 * 300_000;
             self.push(at_us, Event::Start(process.slot, false));
         }
-        self.leave_spool(process);
+        self.leave_spool(*process);
     }
 }
