@@ -149,6 +149,15 @@ impl Located {
         })
     }
 
+    /// Returns the decision for a project that the rules have not chosen themselves.
+    pub(crate) fn in_project(&self, root: &str, known: &[&str]) -> Decision {
+        let own = self.project_of_directory(known);
+        Decision {
+            root: Root::known(root),
+            is_of_directory: own.is_some_and(|own| own.real == root),
+        }
+    }
+
     /// Returns whether the working directory is in a project.
     pub(crate) const fn is_in_project(&self) -> bool {
         self.directory.root.is_some()

@@ -64,8 +64,6 @@ pub struct Breakpoints {
     /// The files whose breakpoints may differ from those that the adapter has.
     pub unsent: BTreeSet<String>,
     roots: BTreeSet<String>,
-    /// Those of the roots that are under version control.
-    repositories: BTreeSet<String>,
     last_id: u64,
 }
 
@@ -74,9 +72,6 @@ impl Breakpoints {
     pub fn load(&mut self, root: &str) -> Result {
         if !self.roots.insert(root.into()) {
             return Ok(());
-        }
-        if matches!(files::kind(&format!("{root}/.git")), Ok(1..)) {
-            self.repositories.insert(root.into());
         }
         for key in storage::keys(Some(root), KEY_PREFIX)? {
             let path = &key[KEY_PREFIX.len()..];
@@ -127,10 +122,9 @@ impl Breakpoints {
             .find(|it| it.is_at(line))
     }
 
-    /// Returns those of a project, and those in libraries, which belong to no repository.
-    pub fn of<'a>(&'a self, root: &'a str) -> impl Iterator<Item = (&'a String, &'a Breakpoint)> {
-        let is_listed = move |it: &File| it.root == root || !self.repositories.contains(&it.root);
-        let files = self.files.iter().filter(move |it| is_listed(it.1));
+    /// Returns each with the path of its file.
+    pub fn all(&self) -> impl Iterator<Item = (&String, &Breakpoint)> {
+        let files = self.files.iter();
         files.flat_map(|(path, file)| file.points.iter().map(move |it| (path, it)))
     }
 

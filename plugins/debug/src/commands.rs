@@ -70,12 +70,7 @@ fn run_at_once(debugger: &mut Debugger, call: &Call) -> Result<Finish> {
             return resume(Action::RunTo(buffer.id, Place { path, line }));
         }
         ("Pause", "") => return pause(debugger, call),
-        ("Break", "clear") => {
-            let root = root(debugger, call)?;
-            let all = &mut debugger.workspace.breakpoints;
-            let listed = Vec::from_iter(all.of(&root).map(|it| it.1.id));
-            all.remove(|_, it| listed.contains(&it.id));
-        }
+        ("Break", "clear") => debugger.workspace.breakpoints.remove(|_, _| true),
         ("Break" | "BreakAt", "") => {
             let (buffer, line) = line_of(call)?;
             let all = &mut debugger.workspace.breakpoints;
@@ -237,8 +232,7 @@ fn choose_item(debugger: &mut Debugger, item: Item, deletes: bool) -> Result<Fin
         (Item::Breakpoint(id), _) if deletes => workspace.breakpoints.remove(|_, it| it.id == id),
         _ if deletes => return Err(not_removable()),
         (Item::Breakpoint(id), _) => {
-            let root = debugger.windows.as_ref().map_or("", |it| &it.root);
-            if let Some((path, point)) = workspace.breakpoints.of(root).find(|it| it.1.id == id) {
+            if let Some((path, point)) = workspace.breakpoints.all().find(|it| it.1.id == id) {
                 stack::show(
                     &Place {
                         path: path.clone(),

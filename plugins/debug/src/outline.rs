@@ -26,10 +26,10 @@ impl Item {
     }
 }
 
-pub fn rows(run: Option<&Run>, workspace: &Workspace, root: &str) -> Vec<TableRow> {
+pub fn rows(run: Option<&Run>, workspace: &Workspace) -> Vec<TableRow> {
     let mut rows = run.map(threads).unwrap_or_default();
     rows.push(Row::new("breakpoints", 0).text("Breakpoints", "keyword"));
-    for (path, point) in workspace.breakpoints.of(root) {
+    for (path, point) in workspace.breakpoints.all() {
         let (sign, style, note) = appearance(point);
         let place = Place {
             path: path.clone(),

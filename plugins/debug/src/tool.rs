@@ -203,7 +203,5 @@ fn draw(debugger: &mut Debugger, mark: &mut StopMark) -> Result {
         windows.variables.mark_outdated()?;
     }
     let current = selected.map(|it| Item::Frame(it).id());
-    windows
-        .stack
-        .update(outline::rows(run, workspace, &windows.root), current)
+    windows.stack.update(outline::rows(run, workspace), current)
 }

@@ -17,6 +17,7 @@ use apex_sdk::{
 };
 
 use self::disk::DiskEdits;
+use crate::folders::Folders;
 use crate::lines::{content, with_endings};
 use crate::outline::{Guard, Outline};
 use crate::results::{Edit, HEADER_MARK, label};
@@ -37,7 +38,7 @@ pub enum Source {
 
 pub struct Request {
     pub source: Source,
-    pub root: String,
+    pub folders: Folders,
     pub edits: Vec<Edit>,
     /// The files in which some matches are left out, by path.
     pub guards: BTreeMap<String, Guard>,
@@ -51,7 +52,7 @@ impl Request {
         let results = windows.results(body.id)?;
         Ok(Self {
             source: Source::Window(body.id),
-            root: results.root.clone(),
+            folders: results.folders.clone(),
             edits: results.edits(&body.text()?)?,
             guards: BTreeMap::new(),
             omission: results.omission.clone(),
@@ -78,9 +79,10 @@ pub struct Apply {
     call: Call,
     pub source: Source,
     stage: Stage,
-    plan: Plan,
-    /// The request that has begun the timeline's operation.
-    begun: Option<u64>,
+    /// Each folder has its own timeline. These are the operations that have yet to begin.
+    plans: Vec<Plan>,
+    /// The requests that have begun the others.
+    begun: Vec<u64>,
     /// The edits of each file, by path. Nothing is loaded during the question, so that cancelling
     /// it ends the command at once.
     unloaded: BTreeMap<String, Vec<Edit>>,
@@ -110,14 +112,21 @@ impl Apply {
                 .or_default()
                 .push(edit);
         }
-        let plan = Plan::new(&request.root, "replace").only(by_file.keys().map(String::as_str));
+        let folders = &request.folders;
+        let plans = plans(folders, &by_file);
 
         let (mut stage, mut on_disk) = (Stage::Loading, DiskEdits::default());
         if by_file.len() > FILE_COUNT_MAX && matches!(request.source, Source::Review(_)) {
-            let closed = take_closed(&request.root, &mut by_file, &request.guards);
+            let [plan] = &plans[..] else {
+                return Err(Error::failed(format!(
+                    "Apply changes more than {FILE_COUNT_MAX} files only in one folder; \
+                     choose one with in:FOLDER"
+                )));
+            };
+            let closed = take_closed(folders, &mut by_file, &request.guards);
             if by_file.len() <= FILE_COUNT_MAX {
-                stage = Stage::Asking(ask_to_write(&call, &request.root, closed.len())?);
-                on_disk = DiskEdits::new(&request.root, closed);
+                stage = Stage::Asking(ask_to_write(&call, &plan.directory, closed.len())?);
+                on_disk = DiskEdits::new(&folders.base, closed);
             }
         }
         if by_file.len() > FILE_COUNT_MAX {
@@ -126,14 +135,14 @@ impl Apply {
             )));
         }
 
-        let in_root = |(path, edits)| (format!("{}/{path}", request.root), edits);
+        let in_root = |(path, edits): (String, _)| (folders.absolute(&path), edits);
         Ok(Self {
             call,
             source: request.source,
             stage,
-            plan,
+            plans,
             on_disk,
-            begun: None,
+            begun: Vec::new(),
             unloaded: by_file.into_iter().map(in_root).collect(),
             loading: BTreeMap::new(),
             loaded: BTreeMap::new(),
@@ -167,7 +176,7 @@ impl Apply {
             (Event::Request(id, RequestEvent::Finished(result)), Stage::Beginning(begun))
                 if id == begun =>
             {
-                self.begun = result.is_ok().then_some(*id);
+                self.begun.extend(result.is_ok().then_some(*id));
                 self.stage = self.after_snapshot(result.clone().map(|_| *id));
             }
             (Event::Request(id, RequestEvent::Finished(result)), _) => {
@@ -203,10 +212,11 @@ impl Apply {
         if matches!(self.stage, Stage::Loading) {
             self.load();
         }
-        if matches!(self.stage, Stage::Loading) && self.loading.is_empty() {
-            self.stage = match timeline::begin(&self.plan) {
-                Ok(request) => Stage::Beginning(request),
-                Err(error) => self.after_snapshot(Err(error)),
+        while matches!(self.stage, Stage::Loading) && self.loading.is_empty() {
+            self.stage = match self.plans.pop().map(|plan| timeline::begin(&plan)) {
+                Some(Ok(request)) => Stage::Beginning(request),
+                Some(Err(error)) => self.after_snapshot(Err(error)),
+                None => Stage::Proposing,
             };
         }
         if matches!(self.stage, Stage::Proposing) {
@@ -242,7 +252,8 @@ impl Apply {
     /// Without the history, Undo can still take back the edits in windows, but none on disk.
     fn after_snapshot(&self, begun: Result<u64>) -> Stage {
         if self.on_disk.is_empty() {
-            return Stage::Proposing;
+            // Another folder's operation may have yet to begin.
+            return Stage::Loading;
         }
 
         let problem = match begun.and_then(answers::snapshot) {
@@ -266,9 +277,12 @@ impl Apply {
     }
 
     pub fn finish(mut self, decision: Result, windows: &mut Windows) {
-        if let Some(begun) = self.begun {
-            let summary = format!("replace {}", count(self.line_count(), "line"));
-            timeline::end(begun, &summary, "").ok();
+        let mut summary = format!("replace {}", count(self.line_count(), "line"));
+        if self.begun.len() > 1 {
+            summary += &format!(" in {} folders", self.begun.len());
+        }
+        for begun in &self.begun {
+            timeline::end(*begun, &summary, "").ok();
         }
         let result = match decision {
             Ok(()) if self.is_cancelled() => Ok(()),
@@ -405,13 +419,23 @@ impl Apply {
     }
 }
 
+/// Returns an operation for each folder that has edits.
+fn plans(folders: &Folders, by_file: &BTreeMap<String, Vec<Edit>>) -> Vec<Plan> {
+    let plans = folders.iter().map(|folder| {
+        let paths = by_file.keys().filter(|path| folder.contains(path));
+        let paths = Vec::from_iter(paths.map(|path| folders.absolute(path)));
+        Plan::new(folder.root, "replace").only(paths.iter().map(String::as_str))
+    });
+    plans.filter(|plan| !plan.paths.is_empty()).collect()
+}
+
 /// Removes and returns the edits of the files that have no buffer, and need none for a guard.
 fn take_closed(
-    root: &str,
+    folders: &Folders,
     by_file: &mut BTreeMap<String, Vec<Edit>>,
     guards: &BTreeMap<String, Guard>,
 ) -> BTreeMap<String, Vec<Edit>> {
-    // The root has its links resolved, and a buffer's name may not.
+    // A root has its links resolved, and a buffer's name may not.
     let path = |buffer: BufferInfo| {
         let resolved = buffer
             .settings()
@@ -422,7 +446,7 @@ fn take_closed(
     let open = BTreeSet::from_iter(session::buffers().into_iter().map(path));
 
     let is_closed = |path: &String, _: &mut _| {
-        !open.contains(&format!("{root}/{path}")) && !guards.contains_key(path)
+        !open.contains(&folders.absolute(path)) && !guards.contains_key(path)
     };
     by_file.extract_if(.., is_closed).collect()
 }

@@ -3,6 +3,8 @@
 use apex_sdk::Result;
 use apex_sdk::files::{self, Query};
 
+use crate::folders::Folder;
+
 /// Shown while nothing matches.
 pub const USAGE: &str = "after the text: in:FOLDER in:*.EXT not:… is:word case:yes";
 
@@ -67,9 +69,15 @@ impl Filters {
         true
     }
 
-    /// Starts a search in the chosen files of a project, and returns its request.
-    pub fn search(&self, root: &str, query: &Query) -> Result<u64> {
-        files::search_in(root, query, &self.included, &self.excluded)
+    /// Starts a search in the chosen files of a folder, and returns its request.
+    pub fn search(&self, folder: Folder<'_>, query: &Query) -> Result<u64> {
+        let here = |globs: &[String]| Vec::from_iter(globs.iter().map(|glob| folder.glob(glob)));
+        files::search_in(
+            folder.root,
+            query,
+            &here(&self.included),
+            &here(&self.excluded),
+        )
     }
 
     /// Says in words what is in effect, or returns `None` without any filter.

@@ -2,13 +2,13 @@
 
 mod apply;
 mod filters;
+mod folders;
 mod lines;
 mod listing;
 mod outline;
 mod pattern;
 mod results;
 mod review;
-mod roots;
 mod search;
 mod symbols;
 mod windows;
@@ -17,9 +17,10 @@ use std::rc::Rc;
 
 use apex_sdk::{Call, Error, Event, Progress, Result, Tool, overlays};
 
+use crate::folders::Folders;
+
 #[derive(Default)]
 struct Find {
-    roots: roots::Roots,
     listings: listing::Listings,
     searches: search::Searches,
     windows: windows::Windows,
@@ -75,7 +76,7 @@ impl Tool for Find {
 
         let reviews = Rc::clone(&self.reviews);
         match call.name() {
-            "Files" => self.listings.start(self.roots.of(&call)?, call),
+            "Files" => self.listings.start(Folders::of(&call)?, call),
             "Apply" if self.apply.is_some() => Err(Error::failed("another Apply is still running")),
             "Apply" => {
                 let request = reviews.request(&call);
@@ -85,28 +86,28 @@ impl Tool for Find {
                 Ok(Progress::Pending)
             }
             "GrepDefinition" => {
-                let root = self.roots.of(&call)?;
-                Ok(symbols::go_to_definition(call, root))
+                let folders = Folders::of(&call)?;
+                Ok(symbols::go_to_definition(call, folders))
             }
             "GrepUses" => {
-                let root = self.roots.of(&call)?;
-                Ok(symbols::list_uses(call, root))
+                let folders = Folders::of(&call)?;
+                Ok(symbols::list_uses(call, folders))
             }
             "GrepRename" => {
-                let root = self.roots.of(&call)?;
-                Ok(reviews.rename(call, root))
+                let folders = Folders::of(&call)?;
+                Ok(reviews.rename(call, folders))
             }
             "GrepList" => {
-                let root = self.roots.of(&call)?;
-                let picked = self.searches.take_query(&call, &root);
-                Ok(reviews.list(call, root, picked))
+                let folders = Folders::of(&call)?;
+                let picked = self.searches.take_query(&call);
+                Ok(reviews.list(call, folders, picked))
             }
             "GrepReplace" if !matches!(call.arguments(), "--show" | "--cancel") => {
-                let root = self.roots.of(&call)?;
-                Ok(reviews.replace(call, root))
+                let folders = Folders::of(&call)?;
+                Ok(reviews.replace(call, folders))
             }
             "GrepReplace" | "GrepRow" | "LeaveOut" => Ok(reviews.command(call)),
-            _ => self.searches.start(self.roots.of(&call)?, call),
+            _ => self.searches.start(Folders::of(&call)?, call),
         }
     }
 
@@ -115,15 +116,9 @@ impl Tool for Find {
             apply.handle(&event);
         }
         match event {
-            Event::Request(id, event) if self.listings.owns(id) => {
-                self.listings.receive(id, event, &mut self.roots)
-            }
-            Event::Request(id, event) => {
-                self.searches
-                    .receive(id, event, &mut self.windows, &mut self.roots)
-            }
+            Event::Request(id, event) if self.listings.owns(id) => self.listings.receive(id, event),
+            Event::Request(id, event) => self.searches.receive(id, event, &mut self.windows),
             Event::Overlay(id, event) => {
-                self.roots.picker_event(id, &event);
                 self.listings.close(id);
                 self.searches.picker_event(id, event)
             }

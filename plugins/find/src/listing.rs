@@ -2,39 +2,58 @@
 
 use std::collections::BTreeMap;
 
+use apex_sdk::files::Query;
 use apex_sdk::overlays::{self, Item, Location, Picker};
 use apex_sdk::{
     Call, Error, Event, LineMatch, Progress, RequestEvent, Response, Result, files, tasks,
 };
 
-use crate::roots::Roots;
+use crate::filters::Filters;
+use crate::folders::Folders;
 
 enum Target {
-    Picker { id: u64, root: String },
+    Picker(u64),
     Script(Call),
+}
+
+struct Listing {
+    target: Target,
+    folders: Folders,
+    /// The folder that is being listed.
+    index: usize,
+    /// An error if something of an earlier folder was left out.
+    completeness: Result,
 }
 
 /// The running listings, by request.
 #[derive(Default)]
-pub struct Listings(BTreeMap<u64, Target>);
+pub struct Listings(BTreeMap<u64, Listing>);
 
 impl Listings {
-    pub fn start(&mut self, root: String, call: Call) -> Result<Progress> {
-        let request = files::list_files(&root)?;
-        if !call.is_interactive() {
-            self.0.insert(request, Target::Script(call));
-            return Ok(Progress::Pending);
-        }
-        let options = Picker {
-            title: "Open file".into(),
-            query: call.arguments().into(),
-            directory: root.clone(),
-            live: false,
-            alternate: String::new(),
+    pub fn start(&mut self, folders: Folders, call: Call) -> Result<Progress> {
+        let request = files::list_files(folders.first().root)?;
+        let (target, progress) = if call.is_interactive() {
+            let options = Picker {
+                title: "Open file".into(),
+                query: call.arguments().into(),
+                directory: folders.directory(),
+                live: false,
+                alternate: String::new(),
+            };
+            let picker = overlays::pick(call.call, &options)?;
+            (Target::Picker(picker), Progress::Done)
+        } else {
+            (Target::Script(call), Progress::Pending)
         };
-        let id = overlays::pick(call.call, &options)?;
-        self.0.insert(request, Target::Picker { id, root });
-        Ok(Progress::Done)
+
+        let listing = Listing {
+            target,
+            folders,
+            index: 0,
+            completeness: Ok(()),
+        };
+        self.0.insert(request, listing);
+        Ok(progress)
     }
 
     pub fn owns(&self, request: u64) -> bool {
@@ -45,14 +64,14 @@ impl Listings {
     pub fn close(&mut self, picker: u64) {
         let closed = self.0.extract_if(
             ..,
-            |_, target| matches!(target, Target::Picker { id, .. } if *id == picker),
+            |_, listing| matches!(listing.target, Target::Picker(id) if id == picker),
         );
         closed.for_each(|(request, _)| files::cancel(request));
     }
 
-    pub fn receive(&mut self, request: u64, event: RequestEvent, roots: &mut Roots) -> Result {
+    pub fn receive(&mut self, request: u64, event: RequestEvent) -> Result {
         let result = match event {
-            RequestEvent::Listed(paths) => match self.0[&request].add(paths, roots) {
+            RequestEvent::Listed(paths) => match self.0[&request].add(paths) {
                 Ok(()) => return Ok(()),
                 Err(error) => Err(error),
             },
@@ -60,26 +79,42 @@ impl Listings {
             _ => return Ok(()),
         };
         files::cancel(request);
-        match self.0.remove(&request) {
-            Some(Target::Script(call)) => call.finish(result),
-            Some(Target::Picker { id, .. }) => finish_picker(id, 0, result)?,
-            None => {}
+        let Some(mut listing) = self.0.remove(&request) else {
+            return Ok(());
+        };
+
+        listing.completeness = listing.completeness.and(result);
+        listing.index += 1;
+        let next = listing.folders.get(listing.index);
+        let result = match next.map(|folder| files::list_files(folder.root)) {
+            Some(Ok(request)) => {
+                self.0.insert(request, listing);
+                return Ok(());
+            }
+            Some(Err(error)) => Err(error),
+            None => listing.completeness,
+        };
+        match listing.target {
+            Target::Script(call) => call.finish(result),
+            Target::Picker(id) => finish_picker(id, 0, result)?,
         }
         Ok(())
     }
 }
 
-impl Target {
-    fn add(&self, mut paths: Vec<String>, roots: &mut Roots) -> Result {
-        match self {
-            Self::Script(call) => {
+impl Listing {
+    fn add(&self, mut paths: Vec<String>) -> Result {
+        if let Some(folder) = self.folders.get(self.index) {
+            paths.iter_mut().for_each(|path| folder.qualify(path));
+        }
+        match &self.target {
+            Target::Script(call) => {
                 let part = call.arguments();
                 let paths = paths.iter().filter(|path| path.contains(part));
                 call.print(&paths.flat_map(|path| [path, "\n"]).collect::<String>())
             }
-            Self::Picker { id, root } => {
+            Target::Picker(id) => {
                 paths.sort_unstable();
-                roots.add_rows(*id, 0, root, paths.iter());
                 let item = |label| Item {
                     label,
                     detail: String::new(),
@@ -102,8 +137,30 @@ impl Target {
 
 pub const TOO_MANY: &str = "too many results; some are left out";
 
-/// Waits for all the lines of a search, and sorts them.
-pub async fn collect_matches(request: u64) -> Result<(Vec<LineMatch>, Response)> {
+/// Searches all folders. Returns the lines in order, and an error if any were left out.
+pub async fn search_all(
+    folders: &Folders,
+    filters: &Filters,
+    query: &Query,
+) -> Result<(Vec<LineMatch>, Result)> {
+    let mut all = Vec::new();
+    let mut completeness = Ok(());
+    for folder in folders.iter() {
+        let (mut lines, response) = collect_matches(filters.search(folder, query)?).await?;
+        lines
+            .iter_mut()
+            .for_each(|line| folder.qualify(&mut line.path));
+        all.append(&mut lines);
+        completeness = completeness.and(check_complete(&response));
+    }
+
+    // The lines of one file arrive in their order, but the files in any.
+    all.sort_by(|a, b| a.path.cmp(&b.path));
+    Ok((all, completeness))
+}
+
+/// Waits for all the lines of a search.
+async fn collect_matches(request: u64) -> Result<(Vec<LineMatch>, Response)> {
     let mut lines = Vec::new();
     let result = tasks::until(|event| match event {
         Event::Request(id, RequestEvent::Matched(more)) if *id == request => {
@@ -116,9 +173,6 @@ pub async fn collect_matches(request: u64) -> Result<(Vec<LineMatch>, Response)>
         _ => None,
     });
     let response = result.await?;
-
-    // The lines of one file arrive in their order, but the files in any.
-    lines.sort_by(|a, b| a.path.cmp(&b.path));
     Ok((lines, response))
 }
 

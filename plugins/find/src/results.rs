@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use apex_sdk::{Error, Layer, LineMatch, Result, Span};
 
+use crate::folders::Folders;
 use crate::pattern::Pattern;
 
 /// Starts the first line of the window.
@@ -25,7 +26,7 @@ pub struct Edit {
 
 /// The lines of one search, by label.
 pub struct Results {
-    pub root: String,
+    pub folders: Folders,
     /// Why the search may have missed matches.
     pub omission: Option<String>,
     lines: BTreeMap<String, Line>,
@@ -38,7 +39,7 @@ pub fn label(found: &LineMatch) -> String {
 impl Results {
     /// Returns the results and the text of their window.
     pub fn new(
-        root: &str,
+        folders: &Folders,
         matches: Vec<LineMatch>,
         notice: Option<&str>,
         omission: Option<String>,
@@ -62,7 +63,7 @@ impl Results {
         }
         (
             Self {
-                root: root.into(),
+                folders: folders.clone(),
                 omission,
                 lines,
             },

@@ -18,6 +18,7 @@ use self::inquiry::Findings;
 use self::panel::{Kind, Review};
 use self::rows::{Folds, Subject};
 use crate::apply::Request;
+use crate::folders::Folders;
 use crate::symbols::name_at_cursor;
 use crate::windows::unused_name;
 
@@ -32,7 +33,7 @@ pub struct Reviews {
 
 /// A search to run again.
 struct Revision {
-    root: String,
+    folders: Folders,
     form: Form,
     /// The field or the switch that changes first.
     part: Option<Subject>,
@@ -41,7 +42,7 @@ struct Revision {
 impl Revision {
     fn of(review: &Review, part: Option<Subject>) -> Self {
         Self {
-            root: review.root.clone(),
+            folders: review.folders.clone(),
             form: review.form(),
             part,
         }
@@ -50,11 +51,12 @@ impl Revision {
 
 impl Reviews {
     /// Runs `GrepList`. `picked` is the query of a picker that the user has had open since.
-    pub fn list(self: Rc<Self>, call: Call, root: String, picked: Option<String>) -> Progress {
+    pub fn list(self: Rc<Self>, call: Call, folders: Folders, picked: Option<String>) -> Progress {
         call.spawn(async move |call| {
             require_ui(call, "Grep")?;
             let is_own = |review: &&Review| {
-                (review.kind, review.owner, &review.root) == (Kind::Search, call.asked_by, &root)
+                (review.kind, review.owner, &review.folders)
+                    == (Kind::Search, call.asked_by, &folders)
             };
             let kept = self.all.borrow().iter().find(is_own).map(Review::form);
 
@@ -70,13 +72,13 @@ impl Reviews {
             // The same text again keeps the panel's other fields and its switches.
             let form = kept.filter(|form| form.text == query);
             let form = form.unwrap_or_else(|| Form::of_query(&query));
-            let findings = inquiry::search(&root, form).await?;
-            self.open(call, Kind::Search, root, findings)
+            let findings = inquiry::search(&folders, form).await?;
+            self.open(call, Kind::Search, folders, findings)
         })
     }
 
     /// Runs `GrepReplace`.
-    pub fn replace(self: Rc<Self>, call: Call, root: String) -> Progress {
+    pub fn replace(self: Rc<Self>, call: Call, folders: Folders) -> Progress {
         call.spawn(async move |call| {
             require_ui(call, "GrepEdit and Apply")?;
             let Some(form) = inquiry::ask_what_to_replace(call).await? else {
@@ -86,12 +88,12 @@ impl Reviews {
                 return Ok(());
             };
 
-            self.propose_replacement(call, root, form).await
+            self.propose_replacement(call, folders, form).await
         })
     }
 
     /// Runs `GrepRename`, a replacement of the word at the cursor.
-    pub fn rename(self: Rc<Self>, call: Call, root: String) -> Progress {
+    pub fn rename(self: Rc<Self>, call: Call, folders: Folders) -> Progress {
         call.spawn(async move |call| {
             require_ui(call, "GrepEdit and Apply")?;
             let old = name_at_cursor(call)?;
@@ -104,7 +106,7 @@ impl Reviews {
             match new {
                 Some(new) if !new.is_empty() && new != old => {
                     let form = Form::of_word(old, new);
-                    self.propose_replacement(call, root, form).await
+                    self.propose_replacement(call, folders, form).await
                 }
                 _ => Ok(()),
             }
@@ -112,16 +114,16 @@ impl Reviews {
     }
 
     /// The panel opens even without a match. Otherwise its keys, typed ahead, would edit the file.
-    async fn propose_replacement(&self, call: &Call, root: String, form: Form) -> Result {
-        let findings = inquiry::search(&root, form).await?;
-        self.open(call, Kind::Replace, root, findings)
+    async fn propose_replacement(&self, call: &Call, folders: Folders, form: Form) -> Result {
+        let findings = inquiry::search(&folders, form).await?;
+        self.open(call, Kind::Replace, folders, findings)
     }
 
     /// Runs a command that belongs to an open panel.
     pub fn command(self: Rc<Self>, call: Call) -> Progress {
         call.spawn(async move |call| {
             let Some(Revision {
-                root,
+                folders,
                 mut form,
                 part,
             }) = self.act(call)?
@@ -139,7 +141,7 @@ impl Reviews {
                 _ => {}
             }
 
-            let findings = inquiry::search(&root, form).await?;
+            let findings = inquiry::search(&folders, form).await?;
             let mut review = self.review(call)?;
             review.revise(findings, self.next_serial());
             review.open(call, !matches!(part, Some(Subject::Switch(_))))
@@ -201,19 +203,19 @@ impl Reviews {
     }
 
     /// Shows findings in place of their UI's last ones of that kind. Other UIs keep theirs.
-    fn open(&self, call: &Call, kind: Kind, root: String, mut findings: Findings) -> Result {
+    fn open(&self, call: &Call, kind: Kind, folders: Folders, mut findings: Findings) -> Result {
         let mut all = self.all.borrow_mut();
         let is_over = |old: &mut Review| (old.kind, old.owner) == (kind, call.asked_by);
         let over = Vec::from_iter(all.extract_if(.., is_over));
 
         let is_used = |name: &str| all.iter().any(|other| other.name == name);
-        let name = unused_name(&format!("{root}/{}", kind.suffix()), is_used);
+        let name = unused_name(&folders.absolute(kind.suffix()), is_used);
         let mut elsewhere = over.iter().filter(|old| old.name != name);
         elsewhere.try_for_each(Review::close)?;
 
         // A search for the same text continues the old one, with its ticks.
         let is_same = |old: &Review| {
-            (old.owner, &old.root) == (call.asked_by, &root)
+            (old.owner, &old.folders) == (call.asked_by, &folders)
                 && old.findings.form.text == findings.form.text
         };
         let unfinished = self.unfinished.borrow_mut().take_if(|old| is_same(old));
@@ -234,7 +236,7 @@ impl Reviews {
         let review = Review {
             name,
             kind,
-            root,
+            folders,
             owner: call.asked_by,
             findings,
             choices,

@@ -9,10 +9,10 @@ use apex_sdk::{
 };
 
 use crate::filters::{Filters, USAGE};
+use crate::folders::{Folder, Folders};
 use crate::listing::{check_complete, finish_picker};
 use crate::pattern::{self, Pattern};
 use crate::results::{Results, label};
-use crate::roots::Roots;
 use crate::symbols::partial_definition;
 use crate::windows::Windows;
 
@@ -27,7 +27,11 @@ enum Target {
 }
 
 struct Search {
-    root: String,
+    folders: Folders,
+    /// The folder that is being searched.
+    index: usize,
+    /// An error if something of an earlier folder was left out.
+    completeness: Result,
     /// The pattern as it was typed, without its filters.
     text: String,
     filters: Filters,
@@ -46,9 +50,9 @@ struct Search {
 pub struct Searches {
     /// By request.
     running: BTreeMap<u64, Search>,
-    /// The project root and the command of each open picker. The command stays unfinished, so that
+    /// The folders and the command of each open picker. The command stays unfinished, so that
     /// keys typed ahead wait for the window of results.
-    pickers: BTreeMap<u64, (String, Call)>,
+    pickers: BTreeMap<u64, (Folders, Call)>,
     /// The searches that end once their windows have the focus, by proposal.
     opening: BTreeMap<u64, (Search, Result)>,
     /// It lasts until a panel takes it over.
@@ -58,18 +62,11 @@ pub struct Searches {
 /// The last query in a picker.
 struct Latest {
     ui: u64,
-    root: String,
     query: String,
 }
 
-impl Latest {
-    fn is_of(&self, call: &Call, root: &str) -> bool {
-        self.ui == call.asked_by && self.root == root
-    }
-}
-
 impl Searches {
-    pub fn start(&mut self, root: String, call: Call) -> Result<Progress> {
+    pub fn start(&mut self, folders: Folders, call: Call) -> Result<Progress> {
         let (pattern, is_edit) = (call.arguments().to_owned(), call.name() == "GrepEdit");
         if call.is_interactive() && (!is_edit || pattern.is_empty()) {
             let title = match call.name() {
@@ -79,21 +76,21 @@ impl Searches {
             let options = Picker {
                 title: title.into(),
                 query: pattern.clone(),
-                directory: root.clone(),
+                directory: folders.directory(),
                 live: true,
                 alternate: "edit results".into(),
             };
             let id = overlays::pick(call.call, &options)?;
 
             // A picker that has only been opened again must not forget the search before it.
-            let has_last = self.latest.iter().any(|last| last.is_of(&call, &root));
+            let has_last = self.latest.iter().any(|last| last.ui == call.asked_by);
             let keeps_last = has_last && pattern.is_empty();
             if !keeps_last {
-                self.remember(&call, &root, &pattern);
+                self.remember(&call, &pattern);
             }
 
-            self.pickers.insert(id, (root.clone(), call));
-            self.search(root, &pattern, Target::Picker { id, generation: 0 })?;
+            self.pickers.insert(id, (folders.clone(), call));
+            self.search(folders, &pattern, Target::Picker { id, generation: 0 })?;
             if keeps_last {
                 overlays::set_status(id, &format!("{USAGE}; {LAST_HINT}"))?;
             }
@@ -104,11 +101,11 @@ impl Searches {
         } else {
             Target::Script(call)
         };
-        self.search(root, &pattern, target)
+        self.search(folders, &pattern, target)
             .map(|()| Progress::Pending)
     }
 
-    fn remember(&mut self, call: &Call, root: &str, query: &str) {
+    fn remember(&mut self, call: &Call, query: &str) {
         if query.is_empty() {
             self.latest = None;
             return;
@@ -121,19 +118,18 @@ impl Searches {
         }
         self.latest = Some(Latest {
             ui: call.asked_by,
-            root: root.into(),
             query,
         });
     }
 
     /// Returns what the user has last searched for in a picker, once.
-    pub fn take_query(&mut self, call: &Call, root: &str) -> Option<String> {
-        let latest = self.latest.take_if(|latest| latest.is_of(call, root))?;
+    pub fn take_query(&mut self, call: &Call) -> Option<String> {
+        let latest = self.latest.take_if(|latest| latest.ui == call.asked_by)?;
         Some(latest.query)
     }
 
     pub fn picker_event(&mut self, picker: u64, event: OverlayEvent) -> Result {
-        let Some((root, call)) = self.pickers.remove(&picker) else {
+        let Some((folders, call)) = self.pickers.remove(&picker) else {
             return Ok(());
         };
         let outdated = self.running.extract_if(
@@ -143,10 +139,10 @@ impl Searches {
         outdated.for_each(|(request, _)| files::cancel(request));
         match event {
             OverlayEvent::QueryChanged { generation, query } => {
-                self.remember(&call, &root, &query);
-                self.pickers.insert(picker, (root.clone(), call));
+                self.remember(&call, &query);
+                self.pickers.insert(picker, (folders.clone(), call));
                 self.search(
-                    root,
+                    folders,
                     &query,
                     Target::Picker {
                         id: picker,
@@ -155,7 +151,7 @@ impl Searches {
                 )
             }
             OverlayEvent::Picked(choice) if choice.alternate => {
-                self.search(root, &choice.query, Target::Window(call))
+                self.search(folders, &choice.query, Target::Window(call))
             }
             _ => {
                 call.finish(Ok(()));
@@ -164,7 +160,7 @@ impl Searches {
         }
     }
 
-    fn search(&mut self, root: String, query: &str, target: Target) -> Result {
+    fn search(&mut self, folders: Folders, query: &str, target: Target) -> Result {
         // A script's pattern is all of its argument.
         let is_scripted = matches!(&target, Target::Script(call) | Target::Window(call)
             if !call.is_interactive());
@@ -185,7 +181,9 @@ impl Searches {
         };
 
         let search = Search {
-            root,
+            folders,
+            index: 0,
+            completeness: Ok(()),
             query: pattern::query(&text, true, &filters),
             text,
             filters,
@@ -218,25 +216,25 @@ impl Searches {
                 overlays::set_status(id, &parts.join("; "))?;
             }
         }
-        match search.filters.search(&search.root, &search.query) {
+        self.request(search)
+    }
+
+    /// Searches the next folder.
+    fn request(&mut self, search: Search) -> Result {
+        let folder = search.folder();
+        match search.filters.search(folder, &search.query) {
             Ok(request) => drop(self.running.insert(request, search)),
             Err(error) => search.finish(Err(error))?,
         }
         Ok(())
     }
 
-    pub fn receive(
-        &mut self,
-        request: u64,
-        event: RequestEvent,
-        windows: &mut Windows,
-        roots: &mut Roots,
-    ) -> Result {
+    pub fn receive(&mut self, request: u64, event: RequestEvent, windows: &mut Windows) -> Result {
         if let RequestEvent::Matched(matches) = event {
             return self
                 .running
                 .get_mut(&request)
-                .map_or(Ok(()), |search| search.add(matches, roots));
+                .map_or(Ok(()), |search| search.add(matches));
         }
         let (RequestEvent::Finished(result), Some(mut search)) =
             (event, self.running.remove(&request))
@@ -251,8 +249,16 @@ impl Searches {
                 search.notice = Some(notice);
                 self.run(search)
             }
+            Ok(response) if search.folders.get(search.index + 1).is_some() => {
+                search.completeness = search.completeness.and(check_complete(&response));
+                search.index += 1;
+                self.request(search)
+            }
             result => {
-                let result = result.and_then(|it| search.show(windows, check_complete(&it)));
+                let result = result.and_then(|response| {
+                    let completeness = search.completeness.clone().and(check_complete(&response));
+                    search.show(windows, completeness)
+                });
                 match search.opening {
                     Some(proposal) => drop(self.opening.insert(proposal, (search, result))),
                     None => search.finish(result)?,
@@ -272,18 +278,22 @@ impl Searches {
 }
 
 impl Search {
-    fn add(&mut self, matches: Vec<LineMatch>, roots: &mut Roots) -> Result {
+    fn folder(&self) -> Folder<'_> {
+        let folder = self.folders.get(self.index);
+        folder.expect("a search ends with its last folder")
+    }
+
+    fn add(&mut self, mut matches: Vec<LineMatch>) -> Result {
+        let folder = self.folder();
+        matches
+            .iter_mut()
+            .for_each(|found| folder.qualify(&mut found.path));
+
         self.has_match |= !matches.is_empty();
         let Target::Picker { id, generation } = self.target else {
             self.matches.extend(matches);
             return Ok(());
         };
-        roots.add_rows(
-            id,
-            generation,
-            &self.root,
-            matches.iter().map(|it| &it.path),
-        );
         let item = |found: LineMatch| Item {
             label: format!("{} {}", label(&found), found.text.trim()),
             detail: String::new(),
@@ -333,7 +343,7 @@ impl Search {
                 .try_for_each(|found| call.print(&format!("{}{}\n", label(found), found.text)))?,
             Target::Window(_) => {
                 let notice = self.notice.as_deref();
-                let (results, text) = Results::new(&self.root, matches, notice, omission);
+                let (results, text) = Results::new(&self.folders, matches, notice, omission);
                 let pattern = Pattern::new(&self.text, self.filters.clone())?;
                 let marks = results.marks(&text, &pattern);
                 self.opening = Some(windows.open(results, text, marks)?);

@@ -6,7 +6,8 @@ use apex_sdk::proposals::Change;
 use apex_sdk::{Call, Error, ErrorKind, LineMatch, Progress, Result, ask, session, tasks};
 
 use crate::filters::{Case, Filters};
-use crate::listing::{check_complete, collect_matches};
+use crate::folders::Folders;
+use crate::listing::search_all;
 use crate::pattern;
 use crate::results::label;
 
@@ -29,7 +30,7 @@ fn definition(name: &str) -> String {
 
 /// The lines in which a search has found a name.
 struct Found {
-    root: String,
+    folders: Folders,
     name: String,
     lines: Vec<LineMatch>,
     /// An error if the search has left something out.
@@ -37,9 +38,9 @@ struct Found {
 }
 
 /// Runs `GrepDefinition`.
-pub fn go_to_definition(call: Call, root: String) -> Progress {
+pub fn go_to_definition(call: Call, folders: Folders) -> Progress {
     call.spawn(async move |call| {
-        let found = Found::search(root, name_at_cursor(call)?, definition).await?;
+        let found = Found::search(folders, name_at_cursor(call)?, definition).await?;
 
         match &found.lines[..] {
             [only] if call.is_interactive() && found.completeness.is_ok() => {
@@ -53,10 +54,10 @@ pub fn go_to_definition(call: Call, root: String) -> Progress {
 }
 
 /// Runs `GrepUses`.
-pub fn list_uses(call: Call, root: String) -> Progress {
+pub fn list_uses(call: Call, folders: Folders) -> Progress {
     call.spawn(async move |call| {
         let whole_word = |name: &str| format!(r"\b{name}\b");
-        let found = Found::search(root, name_at_cursor(call)?, whole_word).await?;
+        let found = Found::search(folders, name_at_cursor(call)?, whole_word).await?;
         found.present(call, "lines with the word").await
     })
 }
@@ -82,19 +83,19 @@ fn word_at(line: &str, column: usize) -> Option<String> {
 }
 
 impl Found {
-    async fn search(root: String, name: String, source: fn(&str) -> String) -> Result<Self> {
+    async fn search(folders: Folders, name: String, source: fn(&str) -> String) -> Result<Self> {
         let filters = Filters {
             case: Case::Matched,
             ..Filters::default()
         };
-        let request = filters.search(&root, &pattern::query(&source(&name), true, &filters))?;
-        let (lines, response) = collect_matches(request).await?;
+        let query = pattern::query(&source(&name), true, &filters);
+        let (lines, completeness) = search_all(&folders, &filters, &query).await?;
 
         Ok(Self {
-            root,
+            folders,
             name,
             lines,
-            completeness: check_complete(&response),
+            completeness,
         })
     }
 
@@ -133,7 +134,7 @@ impl Found {
         let mut columns = found.at.q0 as usize..found.at.q1 as usize;
 
         Location {
-            path: format!("{}/{}", self.root, found.path),
+            path: self.folders.absolute(&found.path),
             line: found.line as u32 + 1,
             column: columns.find(is_name).unwrap_or(0) as u32 + 1,
         }

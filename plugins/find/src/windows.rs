@@ -21,7 +21,6 @@ impl Windows {
     /// Shows results, in another window if the usual one has edits that were not applied. Returns
     /// the proposal.
     pub fn open(&mut self, results: Results, text: String, marks: Layer) -> Result<u64> {
-        let root = &results.root;
         if text.len() > TEXT_LEN_MAX {
             return Err(Error::failed(
                 "the results exceed 2 MiB; use a narrower pattern",
@@ -29,7 +28,7 @@ impl Windows {
         }
         self.shown.retain(|id, _| session::buffer(*id).is_ok());
         let buffers = session::buffers();
-        let name = unused_name(&format!("{root}/+Grep"), |name| {
+        let name = unused_name(&results.folders.absolute("+Grep"), |name| {
             buffers
                 .iter()
                 .any(|it| it.name == name && !self.is_reusable(it))

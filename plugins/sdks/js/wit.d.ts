@@ -619,6 +619,8 @@ declare module "apex:tool/project@1.5.0" {
    * - `project.root`: the project root.
    * - `project.current`: the root of the project in the UI's top row, which need not contain the
    *   file. A search that the user starts should cover this one. Requires `dir.read`. Since 1.5.
+   * - `project.folders`: the root of the session's project and those that the user has added to it,
+   *   one in each line. Requires `dir.read`.
    * - `project.file`: the file's absolute path with symbolic links resolved.
    * - `editorconfig.KEY`: an EditorConfig property. Keys and standard values are lower case.
    * - `project.error`: why `.editorconfig` could not be read. No properties are set then.
@@ -717,7 +719,8 @@ declare module "apex:tool/config@1.5.0" {
  * Reading requires a `dir.read` or `dir.write` permission, and changing requires `dir.write`. Its
  * scope selects the roots:
  *
- * - "open-project": each project in which a file or directory has a window. Only for `dir.read`.
+ * - "open-project": the session's project with its added folders, and each project in which a file
+ *   or directory has a window. Only for `dir.read`.
  * - "trusted-project": each project that the user trusts. Until the user decides, calls ask once
  *   and fail with pending grant (2), like `project.require-trust`.
  * - An absolute path: that directory.

@@ -9,6 +9,7 @@ mod comparisons;
 pub(super) mod dump;
 pub(super) mod edit;
 pub(super) mod files;
+pub(super) mod folders;
 pub(super) mod foreground;
 pub(super) mod history;
 mod lists;

@@ -14,8 +14,8 @@ use apex_replica::text::name::last_word;
 
 use super::absence::Absence;
 use super::builtins::{
-    build, catalogue, changes, clipboard, compare, dump, edit, files, history, local, look,
-    next_error, open, permissions, reapply, separate, settings, shell, versions, windows,
+    build, catalogue, changes, clipboard, compare, dump, edit, files, folders, history, local,
+    look, next_error, open, permissions, reapply, separate, settings, shell, versions, windows,
 };
 use super::call::Call;
 use super::context::Context;
@@ -145,6 +145,10 @@ const RESERVED: &str = "\
     Send Snarf Sort Tab Term Theme Trust Undo Zerox win";
 
 const COMMANDS: &[Command] = &[
+    Command::new("AddFolder", folders::add)
+        .help("make the project of DIR a part of this one")
+        .risks(&[Risk::Permits])
+        .taking("DIR", Completion::Directories),
     Command::new("Build", build::build)
         .help("save the project, and run COMMAND, or the last one, at its root")
         .risks(&[Risk::Program])
@@ -233,6 +237,10 @@ const COMMANDS: &[Command] = &[
     .taking("[NAME]", Completion::None)
     .immediate()
     .kind(Kind::Follow),
+    Command::new("ForgetFolder", folders::forget)
+        .help("undo AddFolder; the files stay")
+        .risks(&[Risk::Acts])
+        .taking("DIR", Completion::Directories),
     Command::new("FormatOnSave", permissions::format_on_save)
         .label("Format on save")
         .help("format and tidy each file when you save it")

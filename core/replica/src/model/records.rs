@@ -177,6 +177,9 @@ registry! {
     /// The root of the project that contains the user's directory, ending in a slash. It is stored
     /// in the top row's buffer.
     USER_PROJECT: Record<str> = "directory.project", Buffer, Leader, Permanent;
+    /// The roots that the user has added to that project, with links resolved and ending in a
+    /// slash. They are stored in the top row's buffer.
+    ADDED_FOLDERS: Record<Lines> = "directory.folders", Buffer, Leader, Permanent;
     /// Makes a scratch buffer the field of a console.
     CONSOLE_FIELD: Record<Dock<'static>> = "console.field", Buffer, Leader, Permanent;
     /// Makes a scratch buffer the transcript of a console.

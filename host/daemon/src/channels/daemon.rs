@@ -49,6 +49,8 @@ pub(crate) struct Occupancy {
     pub(crate) has_ui: bool,
     /// The names of its unsaved buffers.
     pub(crate) unsaved: Vec<String>,
+    /// The folders that the user has added to its project.
+    pub(crate) folders: Vec<String>,
 }
 
 pub(crate) type Found = Result<SessionHandle, ErrorMessage>;

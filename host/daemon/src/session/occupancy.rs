@@ -1,5 +1,5 @@
-//! Tells the daemon which buffers are unsaved here and whether a UI is attached, for the UIs of the
-//! other sessions.
+//! Tells the daemon what it must know of a session without asking: which buffers are unsaved,
+//! whether a UI is attached, and which folders the project has.
 
 use std::collections::BTreeSet;
 
@@ -7,6 +7,7 @@ use apex_replica::ids::{BufferId, Shard};
 use apex_replica::log::SharedRecord;
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::{AttachmentKind, BufferOp, MetaOp, Op};
+use apex_replica::model::records::ADDED_FOLDERS;
 use apex_replica::model::state::State;
 
 use super::context::Context;
@@ -49,6 +50,7 @@ impl Reporter {
                 .iter()
                 .map(|(_, buffer)| buffer.name().into())
                 .collect(),
+            folders: state.added_folders().into_iter().map(Into::into).collect(),
         };
         daemon.occupancies.send_if_modified(|all| {
             let known = all.entry(ctx.authority.session()).or_default();
@@ -59,6 +61,7 @@ impl Reporter {
     fn is_news(&self, state: &State, record: &SharedRecord) -> bool {
         match (record.shard, &record.entry.op) {
             (Shard::Buffer(id), Op::Buffer(BufferOp::Name { .. })) => self.unsaved.contains(&id),
+            (_, Op::Buffer(BufferOp::Setting { key, .. })) if key == ADDED_FOLDERS.key() => true,
             (Shard::Buffer(id), _) => {
                 state.buffer(id).is_some_and(Buffer::is_unsaved) != self.unsaved.contains(&id)
             }

@@ -77,6 +77,7 @@ async fn leave_summary(ctx: &mut Context, config: &Config, journal_len: u64) {
         label: info.label,
         window_count: info.windows,
         modified: unsaved.map(|buffer| buffer.name().into()).collect(),
+        folders: Vec::from_iter(ctx.state().added_folders().into_iter().map(Into::into)),
         journal_len,
     };
     drop(tasks::run_blocking(move || summary.write(&dir)).await);

@@ -20,6 +20,8 @@ pub(crate) struct Summary {
     pub(crate) window_count: u64,
     /// The names of its unsaved buffers.
     pub(crate) modified: Vec<String>,
+    /// The folders that the user has added to its project.
+    pub(crate) folders: Vec<String>,
     pub(crate) journal_len: u64,
 }
 

@@ -13,7 +13,7 @@ use crate::hash::sha256;
 pub const HERE: &str = ".";
 /// The `directory` of a program that runs project code, and so starts only in trusted projects.
 pub(crate) const TRUSTED_PROJECT: &str = "trusted-project";
-/// The scope of a `dir.read` permission for each project that has a window.
+/// The scope of a `dir.read` permission for the session's project, and each that has a window.
 pub(crate) const OPEN_PROJECT: &str = "open-project";
 /// The scope that lets a running tool ask the user for a host or a folder.
 pub(crate) const ASK: &str = "ask";

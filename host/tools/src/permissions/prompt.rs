@@ -96,7 +96,7 @@ fn action(group: &[&Permission]) -> String {
     let scope = want.scope.as_str();
     let directory = match scope {
         HERE => "the current directory",
-        OPEN_PROJECT => "each project that has a window",
+        OPEN_PROJECT => "each project that is open",
         TRUSTED_PROJECT => "each project that you trust or allow it to use",
         ASK => "each folder that you allow when it asks",
         path => path,

@@ -8,8 +8,9 @@ use apex_sdk::{Call, Error, LineMatch, Result, ask};
 use super::form::{Field, Form, Syntax};
 use super::plan::{CHANGE_COUNT_MAX, Plan};
 use crate::filters::Filters;
+use crate::folders::Folders;
 use crate::lines::{content, current_text};
-use crate::listing::{TOO_MANY, check_complete, collect_matches};
+use crate::listing::{TOO_MANY, search_all};
 use crate::pattern::Pattern;
 
 pub const SEARCH_TITLE: &str = "Search in a panel (TEXT in:*.EXT not:FOLDER is:word case:yes)";
@@ -82,7 +83,7 @@ pub async fn ask_for_field(call: &Call, mut form: Form, field: Field) -> Result<
     }
 }
 
-pub async fn search(root: &str, mut form: Form) -> Result<Findings> {
+pub async fn search(folders: &Folders, mut form: Form) -> Result<Findings> {
     if form.text.is_empty() {
         return Err(Error::failed("type a pattern to search for"));
     }
@@ -104,7 +105,7 @@ pub async fn search(root: &str, mut form: Form) -> Result<Findings> {
         limit: CHANGE_COUNT_MAX,
         ..pattern.query.clone()
     };
-    let (mut lines, response) = collect_matches(form.filters.search(root, &query)?).await?;
+    let (mut lines, completeness) = search_all(folders, &form.filters, &query).await?;
 
     if let Syntax::Unstated { is_found_as_text } = &mut form.syntax {
         let plain = Pattern::plain(&form.text, form.filters.clone())?;
@@ -112,9 +113,11 @@ pub async fn search(root: &str, mut form: Form) -> Result<Findings> {
         *is_found_as_text = pattern.is_plain || lines.iter().any(has_text);
     }
 
-    let unread = template.as_ref().and_then(|_| complete(root, &mut lines));
+    let unread = template
+        .as_ref()
+        .and_then(|_| complete(folders, &mut lines));
     let plan = Plan::new(lines, &pattern, template.as_ref());
-    let omission = check_complete(&response).err().map(|error| error.message);
+    let omission = completeness.err().map(|error| error.message);
     Ok(Findings {
         omission: omission
             .or(plan.is_cut_short.then(|| TOO_MANY.into()))
@@ -154,10 +157,10 @@ fn replacement_title(form: &Form) -> String {
 }
 
 /// Reads the lines that the search has cut short. Drops those that it cannot, and says so.
-fn complete(root: &str, lines: &mut Vec<LineMatch>) -> Option<String> {
+fn complete(folders: &Folders, lines: &mut Vec<LineMatch>) -> Option<String> {
     let files = lines.chunk_by_mut(|a, b| a.path == b.path);
     for file in files.filter(|file| file.iter().any(|it| it.partial)) {
-        let text = current_text(&format!("{root}/{}", file[0].path)).unwrap_or_default();
+        let text = current_text(&folders.absolute(&file[0].path)).unwrap_or_default();
         let all = Vec::from_iter(text.split_inclusive('\n'));
         for found in file {
             if let Some(line) = all.get(found.line as usize) {

@@ -14,6 +14,7 @@ use super::form::Form;
 use super::inquiry::Findings;
 use super::rows::{Folds, Sheet, Subject};
 use crate::apply::{Request, Source};
+use crate::folders::Folders;
 use crate::lines::{self, current_text};
 
 /// The setting of a panel's buffer that names the search in which the user has changed ticks.
@@ -56,7 +57,7 @@ pub struct Review {
     /// The name of the panel.
     pub name: String,
     pub kind: Kind,
-    pub root: String,
+    pub folders: Folders,
     /// The UI that started it.
     pub owner: u64,
     pub findings: Findings,
@@ -77,7 +78,7 @@ impl Review {
 
         self.choices.remember(old.plan);
         self.choices
-            .carry_to(&mut self.findings.plan, &reader(&self.root));
+            .carry_to(&mut self.findings.plan, &reader(&self.folders));
     }
 
     /// Shows new findings, from their first result or else from the current row.
@@ -181,7 +182,7 @@ impl Review {
             editor::set_buffer_setting(body, &own_key("find", TICKED_KEY), Some(&search))?;
         }
 
-        self.findings.plan.toggle(&groups, &reader(&self.root));
+        self.findings.plan.toggle(&groups, &reader(&self.folders));
         panels::update_table(&self.name, &self.sheet().rows(), None)?;
         self.compare(call, first.start)
     }
@@ -199,7 +200,7 @@ impl Review {
         } else {
             return Ok(Request {
                 source: Source::Review(self.name.clone()),
-                root: self.root.clone(),
+                folders: self.folders.clone(),
                 edits,
                 guards: plan.guards(),
                 omission: omission.clone(),
@@ -299,7 +300,7 @@ impl Review {
 
     fn sheet(&self) -> Sheet<'_> {
         Sheet {
-            root: &self.root,
+            folders: &self.folders,
             findings: &self.findings,
             serial: self.serial,
             folds: &self.folds,
@@ -311,7 +312,8 @@ impl Review {
     }
 
     fn path_of(&self, change: usize) -> String {
-        format!("{}/{}", self.root, self.findings.plan.line_of(change).path)
+        self.folders
+            .absolute(&self.findings.plan.line_of(change).path)
     }
 }
 
@@ -332,6 +334,6 @@ fn setting_for(form: &Form) -> String {
     form.text.escape_default().take(256).collect()
 }
 
-fn reader(root: &str) -> impl Fn(&str) -> Option<String> {
-    move |path| current_text(&format!("{root}/{path}")).ok()
+fn reader(folders: &Folders) -> impl Fn(&str) -> Option<String> {
+    move |path| current_text(&folders.absolute(path)).ok()
 }

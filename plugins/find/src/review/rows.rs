@@ -8,6 +8,7 @@ use apex_sdk::panels::{CheckBox, Row, TableRow};
 use super::form::{Field, Form, Switch};
 use super::inquiry::Findings;
 use crate::apply::count;
+use crate::folders::Folders;
 
 const DIM: &str = "ui.virtual";
 /// With more matches than this, the files start collapsed.
@@ -84,7 +85,7 @@ impl Folds {
 
 /// The inputs of the rows.
 pub struct Sheet<'a> {
-    pub root: &'a str,
+    pub folders: &'a Folders,
     pub findings: &'a Findings,
     pub serial: u32,
     pub folds: &'a Folds,
@@ -172,9 +173,9 @@ impl Sheet<'_> {
         };
 
         let files = count(plan.files().count(), "file");
-        let name = self.root.rsplit('/').next().unwrap_or(self.root);
+        let name = self.folders.describe();
         let row = self.row(Subject::Summary, 0).text(found, "markup.bold");
-        let row = row.text(format!(" in {files} of {name}/"), DIM);
+        let row = row.text(format!(" in {files} of {name}"), DIM);
         TableRow::from(row).check(self.check_box(all))
     }
 

@@ -33,7 +33,7 @@ pub async fn run(context: &Context, all_servers: &[Rc<Server>]) -> Result {
     servers.retain(|server| {
         let is_own = context.servers.iter().any(|own| Rc::ptr_eq(own, server));
         let is_down = matches!(server.status(), Status::Down(_));
-        is_own || server.project == context.project() && !is_down
+        is_own || !is_down
     });
 
     let mut failure = None;

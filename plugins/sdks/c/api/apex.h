@@ -2791,6 +2791,8 @@ extern void desk_done(desk_call_id_t call, desk_result_void_error_t *outcome);
 // - `project.root`: the project root.
 // - `project.current`: the root of the project in the UI's top row, which need not contain the
 //   file. A search that the user starts should cover this one. Requires `dir.read`. Since 1.5.
+// - `project.folders`: the root of the session's project and those that the user has added to it,
+//   one in each line. Requires `dir.read`.
 // - `project.file`: the file's absolute path with symbolic links resolved.
 // - `editorconfig.KEY`: an EditorConfig property. Keys and standard values are lower case.
 // - `project.error`: why `.editorconfig` could not be read. No properties are set then.

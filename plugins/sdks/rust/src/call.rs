@@ -59,7 +59,7 @@ impl Call {
     }
 
     /// Returns the root of the project of the command's window, else of the focused window, else
-    /// of the newest one. Requires `dir.read`.
+    /// of the newest one, else of the session. Requires `dir.read`.
     pub fn project(&self) -> Result<String> {
         if let Ok(root) = self
             .current_body()
@@ -71,9 +71,23 @@ impl Call {
         windows.sort_by_key(|window| window.focused);
         let mut bodies = (windows.iter().rev()).filter_map(|it| session::buffer(it.body).ok());
         let root = bodies.find_map(|body| files::root(&body.directory).ok());
+        let root = root.or_else(|| self.folders().into_iter().next());
         root.ok_or_else(|| {
             Error::failed("open a file in a project first; the home directory is not a project")
         })
+    }
+
+    /// Returns the root of the session's project, and those that the user has added to it. It is
+    /// empty in a session without a project. Requires `dir.read`.
+    pub fn folders(&self) -> Vec<String> {
+        let settings = |buffer: BufferInfo| buffer.settings().ok();
+        // Every buffer has the setting, but the tool may not be allowed to read the command's own.
+        let own = session::buffer(self.buffer).ok().and_then(settings);
+        let found = own.or_else(|| session::buffers().into_iter().find_map(settings));
+
+        let lines = found.and_then(|mut all| all.remove("project.folders"));
+        let lines = lines.unwrap_or_default();
+        Vec::from_iter(lines.lines().filter_map(|folder| files::root(folder).ok()))
     }
 
     /// Returns whether a UI ran the command. Scripts cannot show overlays.

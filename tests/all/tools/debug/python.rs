@@ -1,5 +1,7 @@
 //! The features that do not depend on the adapter, with debugpy.
 
+use apex_tests::harness::home::text;
+use apex_tests::harness::{Pty, running};
 use rustix::process::{Pid, Signal, kill_process};
 
 use super::{
@@ -168,17 +170,48 @@ step = 3
 }
 
 #[test]
-fn a_file_that_was_opened_through_a_link_has_breakpoints_and_another_project_has_its_own() {
+fn a_file_that_was_opened_through_a_link_has_breakpoints() {
     let mut project = Project::python("a = 1\nb = 2\n");
     let files = project.editor.home.files();
     std::os::unix::fs::symlink("a.py", files.join("link.py")).unwrap();
-    std::fs::create_dir_all(files.join("other/.git")).unwrap();
-    project.editor.home.file("other/far.py", b"far = 1\n");
-    project.editor.command("New other/far.py");
-    project.keys(&[BREAK]);
-    project.see_sign('◆', "far = 1");
-    project.editor.command("New ../link.py");
+    project.editor.command("New link.py");
     project.keys_at(2, &[BREAK, DEBUG]);
     project.see_stop("b = 2");
-    assert!(!project.read("+Stack", "◆").contains("far.py"));
+}
+
+#[test]
+fn two_projects_are_debugged_at_once() {
+    let mut first = Project::python("a = 1\nb = 2\nc = 3\n");
+    let home = &first.editor.home;
+    let root = home.path().join("second");
+    std::fs::create_dir_all(root.join(".git")).unwrap();
+    std::fs::write(root.join("far.py"), "x = 1\ny = 2\nz = 3\n").unwrap();
+    home.ok(&["trust", text(&root)]);
+    let mut second = Pty::apex_of(home, &["far.py"], |ui| {
+        ui.cwd(&root);
+        for (name, value) in running::environment(&first.programs) {
+            ui.env(name, value);
+        }
+    });
+    let see_stop = |ui: &Pty, words: &str| {
+        ui.wait(words, |screen| {
+            let is_stop = |row: &str| row.contains('▶') && row.contains(words);
+            screen.text().lines().any(is_stop).then_some(())
+        });
+    };
+    second.wait_for("x = 1");
+
+    first.keys(&[BREAK, DEBUG]);
+    first.see_stop("a = 1");
+    second.keys(&[BREAK, DEBUG].concat());
+    see_stop(&second, "x = 1");
+    first.keys(&[OVER]);
+    first.see_stop("b = 2");
+    assert!(!first.read("+Stack", "◆").contains("far.py"));
+    second.keys(OVER);
+    see_stop(&second, "y = 2");
+    second.keys(STOP);
+    second.wait_gone("▶");
+    first.keys(&[OVER]);
+    first.see_stop("c = 3");
 }

@@ -109,28 +109,60 @@ fn opening_a_file_in_a_submodule_or_subfolder_keeps_the_root() {
     write(&home, "r/.gitmodules", "[submodule \"m\"]\n\tpath = m\n");
     let top = home.files().join("top");
     let mut editor = Editor::open(home, "find", &top);
-    // The number of files tells the roots apart.
-    for (name, is_picked, count) in [
-        ("sub/in", false, "6/6"),
-        ("r/mid", false, "3/3"),
-        ("r/m/low", false, "3/3"),
-        ("top", false, "6/6"),
-        ("s/own", true, "6/6"),
-    ] {
-        if is_picked {
-            editor.ui.keys(&format!("\x10{name}\r"));
-        } else {
-            editor.command(&format!("New {}", text(&editor.home.files().join(name))));
-        }
+    for name in ["sub/in", "r/mid", "r/m/low", "s/own"] {
+        let path = editor.home.files().join(name);
+        editor.command(&format!("New {}", text(&path)));
         editor.ui.keys("typed\x10");
-        wait_end(
-            &mut Peer::follow(&editor.home),
-            &editor.home.files().join(name),
-            "typed",
-        );
-        editor.ui.wait_for(count);
+        wait_end(&mut Peer::follow(&editor.home), &path, "typed");
+        editor.ui.wait_for("6/6");
         editor.ui.keys("\x1b");
-        editor.ui.wait_gone(count);
+        editor.ui.wait_gone("6/6");
+    }
+}
+
+#[test]
+fn the_project_is_searched_after_its_last_file_is_closed() {
+    let home = Home::new();
+    write(&home, ".git/config", "");
+    write(&home, "other", "the other file");
+    let only = home.file("only", b"the only file");
+    let mut editor = Editor::open(home, "find", &only);
+    editor.ui.keys("\x0bc");
+    editor.ui.wait_gone("the only file");
+
+    editor.ui.keys("\x10other\r");
+    editor.ui.wait_for("the other file");
+}
+
+#[test]
+fn an_added_folder_is_listed_searched_and_replaced_in() {
+    let home = Home::new();
+    for project in ["shop", "api", "other"] {
+        write(&home, &format!("{project}/.git/config"), "");
+        write(&home, &format!("{project}/src/a"), "old\n");
+    }
+    let start = home.files().join("shop/src/a");
+    let mut editor = Editor::open(home, "find", &start);
+    editor.ui.keys("\x0bF+../../api\r");
+    editor.ui.wait_for("api/ to the project");
+    let run = |editor: &Editor, command| editor.window(&["exec", "--wait", command]).text();
+    assert_eq!(run(&editor, "Files"), "shop/src/a\napi/src/a\n");
+    assert_eq!(
+        run(&editor, "Grep old"),
+        "api/src/a:1:old\nshop/src/a:1:old\n"
+    );
+
+    editor.ui.keys("\x1b/old not:shop");
+    editor.ui.wait_for("not in shop");
+    editor.ui.wait_for("api/src/a:1: old");
+    editor.ui.wait_gone("shop/src/a:1: old");
+    editor.ui.keys("\x1b[27u\x0bRold\rnew\r");
+    editor.ui.wait_for("in 2 files of shop/ and api/");
+    editor.command("Apply");
+    editor.ui.wait_for("Changed 2 lines in 2 files");
+    for project in ["shop", "api"] {
+        let path = editor.home.files().join(project).join("src/a");
+        wait_end(&mut Peer::follow(&editor.home), &path, "new\n");
     }
 }
 

@@ -388,6 +388,11 @@ const TABLE: &[(&str, &[Row])] = &[
             |ui, ws| { ui.overlays.dialogs.show_sessions(ws, ""); Ok(()) })
             .label("Switch project", "open folder, open project, workspace, change directory, cd")
             .menu("P", "Find"),
+        command("add-folder", "", "give the project another folder", "AddFolder")
+            .label("Add folder to project", "workspace, multi-root, second folder")
+            .menu("F +", "Project"),
+        command("forget-folder", "", "take an added folder out of the project", "ForgetFolder")
+            .label("Remove added folder", "remove folder from workspace").menu("F -", "Project"),
         call("next-window", "Ctrl-PageDown", "go to the next open file",
             |_, ws| windows::step(ws, true))
             .label("Next file", "next tab, next buffer, next editor").menu("F ]", "Open"),

@@ -189,6 +189,13 @@ impl Table {
         rows.find(|row| row.listing.argument.is_some() && row.tool == tool && row.name() == line)
     }
 
+    /// Returns the row of a built-in command, if the line lacks an argument that it requires.
+    pub(crate) fn incomplete(&self, line: &str) -> Option<&Row> {
+        let requires_argument = |row: &Row| row.arguments.starts_with(|first| first != '[');
+        let mut rows = self.rows.iter();
+        rows.find(|row| requires_argument(row) && row.tool.is_empty() && row.name() == line)
+    }
+
     /// Returns the row that keys of the menu lead to.
     pub(crate) fn at(&self, path: &[char]) -> Option<&Row> {
         let mut rows = self.rows.iter();

@@ -1,5 +1,7 @@
 //! The user's directory, in which windows without a file name work.
 
+use alloc::vec::Vec;
+
 use super::State;
 use crate::ids::ViewId;
 use crate::model::entry::BufferKind;
@@ -11,6 +13,22 @@ impl State {
     #[must_use]
     pub fn directory_for<'a>(&'a self, name: &'a str) -> &'a str {
         parent(name).unwrap_or_else(|| self.user_directory())
+    }
+
+    /// Returns the root of the session's project, if it has one, and then the added folders.
+    #[must_use]
+    pub fn project_folders(&self) -> Vec<&str> {
+        let top = self.buffer_of(ViewId::Top).and_then(|id| self.buffer(id));
+        let project = top.and_then(|top| records::USER_PROJECT.get(top));
+        project.into_iter().chain(self.added_folders()).collect()
+    }
+
+    /// Returns the folders that the user has added to the project, each ending in a slash.
+    #[must_use]
+    pub fn added_folders(&self) -> Vec<&str> {
+        let top = self.buffer_of(ViewId::Top).and_then(|id| self.buffer(id));
+        let folders = top.and_then(|top| records::ADDED_FOLDERS.get(top));
+        folders.unwrap_or_default()
     }
 
     /// Returns the directory in which the user last started a UI, ending in a slash.

@@ -23,7 +23,8 @@ const SETTINGS: [&str; 16] = [
     "wrap-indent",
 ];
 
-const BUFFER_RECORDS: [&str; 12] = [
+const BUFFER_RECORDS: [&str; 13] = [
+    records::ADDED_FOLDERS.key(),
     records::CONSOLE_FIELD.key(),
     records::CONSOLE_TRANSCRIPT.key(),
     records::DOCK.key(),

@@ -1,5 +1,7 @@
 //! The part of the daemon's task that gives each project its session.
 
+use std::collections::BTreeMap;
+
 use apex_replica::ids::SessionId;
 use apex_replica::protocol::projects::{ChosenSession, MAIN_SESSION, SessionUsage};
 use apex_replica::protocol::request::TypedDaemonRequest;
@@ -39,11 +41,20 @@ impl Daemon {
             self.assign(main.id, tenants);
         }
 
-        let known = Vec::from_iter(self.roots.values().flatten().map(String::as_str));
+        let hosts = self.hosts_of_folders();
+        let known = self.roots.values().flatten().chain(hosts.keys());
+        let known = Vec::from_iter(known.map(String::as_str));
         let attended = self.neighbours.attended().into_iter();
         let attended = attended.filter_map(|id| self.roots.get(&id)).flatten();
         let attended = Vec::from_iter(attended.map(String::as_str));
-        let decision = located.decide(&known, &attended);
+        let mut decision = located.decide(&known, &attended);
+        if let Some(host) = decision
+            .as_ref()
+            .and_then(|chosen| hosts.get(&chosen.root.real))
+            && located.query.usage != SessionUsage::OpenFolder
+        {
+            decision = Some(located.in_project(host, &known));
+        }
         let session = match &decision {
             Some(decision) => self.session_for(&decision.root, located.query.usage)?,
             None => None,
@@ -73,6 +84,26 @@ impl Daemon {
             directory,
             others,
         })
+    }
+
+    /// Returns the project of each added folder that has no session of its own.
+    fn hosts_of_folders(&self) -> BTreeMap<String, String> {
+        let occupancies = self.handle.occupancies.borrow();
+        let running = occupancies
+            .iter()
+            .map(|(id, report)| (*id, &report.folders));
+        let dormant = self.sessions.dormant();
+        let dormant = dormant.map(|summary| (summary.id, &summary.folders));
+
+        let mut hosts = BTreeMap::new();
+        for (session, folders) in running.chain(dormant) {
+            let Some(host) = self.roots.get(&session).and_then(|roots| roots.first()) else {
+                continue;
+            };
+            let guests = folders.iter().filter(|root| self.owner(root).is_none());
+            hosts.extend(guests.map(|root| (root.clone(), host.clone())));
+        }
+        hosts
     }
 
     /// Returns the labels of `main` and of the projects' sessions.

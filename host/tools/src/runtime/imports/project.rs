@@ -90,6 +90,7 @@ impl Host for Guest {
         }
         settings.extend(role_settings(self, buffer));
         settings.extend(current_project(self).map(|root| ("project.current".into(), root)));
+        settings.extend(project_folders(self).map(|lines| ("project.folders".into(), lines)));
         for setting in apex_config::settings::for_tools() {
             let default = || setting.default_in(preset::is_acme(&self.state));
             let value = effective.get(setting.key).unwrap_or_else(default);
@@ -184,6 +185,15 @@ fn current_project(guest: &Guest) -> Option<String> {
         .get(top)
         .filter(|_| !preset::is_acme(state))?;
     Some(root.trim_end_matches('/').into())
+}
+
+/// Returns the folders of the session's project, one in each line, for a tool that reads projects.
+fn project_folders(guest: &Guest) -> Option<String> {
+    guest.check_any(Cap::ReadDir).ok()?;
+
+    let folders = guest.state.project_folders().into_iter();
+    let folders = Vec::from_iter(folders.map(|folder| folder.trim_end_matches('/')));
+    (!folders.is_empty()).then(|| folders.join("\n"))
 }
 
 /// Returns the settings that tell a tool whether a buffer is another tool's job.

@@ -141,7 +141,8 @@ fn of_built_in(ws: &Workspace, name: &str) -> Option<(Answers, Option<String>)> 
         }
         "FormatOnSave" => (Answers::OneOf(completions()), None),
         "Grant" | "Deny" | "Kill" => (Answers::Suggested(completions()), None),
-        "History" | "Incl" => (Answers::Path, None),
+        "AddFolder" | "History" | "Incl" => (Answers::Path, None),
+        "ForgetFolder" => (Answers::Suggested(listed(&state.added_folders())), None),
         "Help" => (Answers::Text, None),
         _ => return None,
     })

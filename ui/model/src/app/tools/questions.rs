@@ -74,7 +74,10 @@ pub(crate) fn is_library(ws: &Workspace, root: &str) -> bool {
     let project = ws
         .own_project()
         .filter(|_| ws.geometry.options.has_status_row);
-    project.is_some_and(|project| !root.starts_with(&**project) && !project.starts_with(&*root))
+    let overlaps = |folder: &str| root.starts_with(folder) || folder.starts_with(&*root);
+    project.is_some_and(|project| {
+        !overlaps(project) && !ws.state().added_folders().into_iter().any(overlaps)
+    })
 }
 
 /// Returns whether the current window is in a project.

@@ -218,7 +218,8 @@ fn is_in_open_project(state: &State, path: &Path) -> bool {
     open_roots(state).any(|root| path.starts_with(root))
 }
 
-/// Scratch windows do not count, because a tool can give them any name.
+/// Returns the roots of the session's project, and of those that have a window. Scratch windows do
+/// not count, because a tool can give them any name.
 fn open_roots(state: &State) -> impl Iterator<Item = PathBuf> {
     let bodies = state
         .windows()
@@ -226,6 +227,7 @@ fn open_roots(state: &State) -> impl Iterator<Item = PathBuf> {
     let directories: BTreeSet<&str> = bodies
         .filter(|buffer| matches!(buffer.kind(), BufferKind::File | BufferKind::Directory))
         .map(|buffer| directory(buffer.name()))
+        .chain(state.project_folders())
         .filter(|name| name.starts_with('/'))
         .collect();
     directories
