@@ -44,7 +44,7 @@ use apex_replica::protocol::timeline::TimelineRequest;
 use apex_replica::protocol::typed::Piece;
 use apex_replica::protocol::versions::{TypedVersionRequest, VersionRequest};
 use apex_replica::protocol::{
-    Answer, ClientMessage, ErrorCode, ErrorMessage, ServerMessage, SessionFigures,
+    Answer, ClientMessage, ErrorCode, ErrorMessage, ServerMessage, SessionFigures, Takeover,
 };
 use apex_replica::replica::authority::{Authority, Output};
 use apex_sys::allocator;
@@ -490,6 +490,12 @@ impl Session {
             }
             message if self.is_local(connection) => self.replicate(connection, message),
             message => {
+                if let ClientMessage::Hello(hello) = &message
+                    && hello.takeover != Takeover::Observe
+                {
+                    self.ctx.clients.mark_as_user(connection);
+                    self.assignment.advance(&self.ctx, &mut self.tools, true);
+                }
                 if let Some(message) = self.assignment.admit(connection, message) {
                     self.replicate(connection, message);
                 }
@@ -809,7 +815,7 @@ impl Session {
 
     /// A shell does not count, because it needs no tool.
     fn is_in_use(&self) -> bool {
-        self.ctx.clients.has_socket()
+        self.ctx.clients.has_user()
             || !self.viewers.is_empty()
             || self.processes.count() > 0
             || self.terminals.has_tool_program()

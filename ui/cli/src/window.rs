@@ -1,15 +1,14 @@
 //! `apex window`: what a script does with windows: it reads and writes them, selects, executes and
 //! looks texts up in them, and hears what happens to them.
 
+mod events;
 pub(crate) mod exec;
 
-use std::collections::BTreeMap;
 use std::io::Read as _;
 
-use apex_replica::ids::{BufferId, Shard, ViewId, WindowId};
-use apex_replica::log::SharedRecord;
+use apex_replica::ids::{BufferId, ViewId, WindowId};
 use apex_replica::model::buffer::{Buffer, View};
-use apex_replica::model::entry::{BufferKind, BufferOp, MetaOp, Op, SaveCause};
+use apex_replica::model::entry::BufferKind;
 use apex_replica::model::preset;
 use apex_replica::model::proposal::{Change, Refusal};
 use apex_replica::protocol::exec::{Mode, Submission};
@@ -17,7 +16,7 @@ use apex_replica::protocol::request::DaemonRequest;
 use apex_replica::protocol::{Answer, ErrorCode};
 use apex_replica::replica::node::Node;
 use apex_replica::replica::tag_text::split_tag;
-use apex_replica::replica::windows::{self, tags};
+use apex_replica::replica::windows::tags;
 use apex_replica::sam::address::{self, AddressError};
 use apex_replica::text::edit::Splice;
 use apex_replica::text::{Decoder, Span, Text, encode};
@@ -127,8 +126,10 @@ pub(super) async fn run(
     arguments: &Arguments,
     output: &mut Output,
 ) -> Result<(), CliError> {
-    if let Deed::Ls { json } = arguments.deed {
-        return list(context, json, output).await;
+    match arguments.deed {
+        Deed::Ls { json } => return list(context, json, output).await,
+        Deed::Events { json } => return events::run(context, json, output).await,
+        _ => {}
     }
 
     let mut following = Following::join_existing(context, "window").await?;
@@ -142,9 +143,6 @@ async fn act(
     arguments: &Arguments,
     output: &mut Output,
 ) -> Result<(), CliError> {
-    if let Deed::Events { json } = arguments.deed {
-        return tell_events(following, json, output).await;
-    }
     let window = window_of(following.node(), arguments.window)?;
     let body = ViewId::Body(window);
     match &arguments.deed {
@@ -379,114 +377,4 @@ async fn list(context: &Context, is_json: bool, output: &mut Output) -> Result<(
         .chain(windows.iter().map(row))
         .collect();
     output.text(&table(&rows))
-}
-
-#[derive(Debug, PartialEq, Eq, Serialize)]
-struct EventJson {
-    event: &'static str,
-    /// None where no window shows what it happened to.
-    window: Option<u64>,
-    name: String,
-    /// What was executed or looked up.
-    #[serde(skip_serializing_if = "String::is_empty")]
-    text: String,
-}
-
-/// The windows that there are, with the names of their texts.
-type Windows = BTreeMap<WindowId, String>;
-
-fn windows_of(node: &Node) -> Windows {
-    let state = node.state();
-    let windows = state.windows().map(|(id, window)| {
-        let name = state.buffer(window.body.text()).map_or("", Buffer::name);
-        (id, name.to_owned())
-    });
-    windows.collect()
-}
-
-async fn tell_events(
-    following: &mut Following,
-    is_json: bool,
-    output: &mut Output,
-) -> Result<(), CliError> {
-    let mut before = windows_of(following.node());
-    loop {
-        let record = following.next_record().await?;
-        let now = windows_of(following.node());
-        for event in changes(&before, &now).chain(event_of(following.node(), &record)) {
-            if is_json {
-                output.json_line(&event)?;
-            } else {
-                let window = event.window.map_or_else(|| "-".into(), |id| id.to_string());
-                let line = format!(
-                    "{:4}  {window}  {}  {}",
-                    event.event, event.name, event.text
-                );
-                output.line(output.field(line.trim_end()))?;
-            }
-        }
-        output.flush()?;
-        before = now;
-    }
-}
-
-/// Returns the windows that came and went.
-fn changes<'a>(before: &'a Windows, now: &'a Windows) -> impl Iterator<Item = EventJson> {
-    let event = |event, (id, name): (&WindowId, &String)| EventJson {
-        event,
-        window: Some(id.raw()),
-        name: name.clone(),
-        text: String::new(),
-    };
-    let new = now.iter().filter(|(id, _)| !before.contains_key(id));
-    let gone = before.iter().filter(|(id, _)| !now.contains_key(id));
-    let new = new.map(move |window| event("new", window));
-    new.chain(gone.map(move |window| event("del", window)))
-}
-
-/// Returns what an entry tells of a window.
-fn event_of(node: &Node, record: &SharedRecord) -> Option<EventJson> {
-    let (event, buffer, window, text) = match (&record.entry.op, record.shard) {
-        (Op::Buffer(BufferOp::Saved(saved)), Shard::Buffer(buffer)) => {
-            let is_read = saved.cause == SaveCause::Load;
-            let event = if is_read { "get" } else { "put" };
-            (
-                event,
-                buffer,
-                windows::window_of_buffer(node, buffer),
-                String::new(),
-            )
-        }
-        (Op::Meta(MetaOp::Exec(exec) | MetaOp::Offer(exec)), _) => {
-            let event = if exec.is_look { "look" } else { "exec" };
-            (event, exec.buffer, exec.view.window(), exec.text.clone())
-        }
-        _ => return None,
-    };
-    Some(EventJson {
-        event,
-        window: window.map(WindowId::raw),
-        name: node.state().shown_name(buffer).to_owned(),
-        text,
-    })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn windows_that_come_and_go_are_told() {
-        let window = |id, name: &str| (WindowId::new(id), name.to_owned());
-        let before = Windows::from([window(1, "/a"), window(2, "/b")]);
-        let now = Windows::from([window(2, "/b"), window(3, "/c")]);
-        let told: Vec<_> = changes(&before, &now)
-            .map(|e| (e.event, e.window, e.name))
-            .collect();
-        let want = [
-            ("new", Some(3), "/c".to_owned()),
-            ("del", Some(1), "/a".to_owned()),
-        ];
-        assert_eq!(told, want);
-    }
 }

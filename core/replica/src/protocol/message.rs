@@ -33,6 +33,8 @@ pub enum Takeover {
     Steal,
     /// Do not lead.
     Watch,
+    /// The same for a script that only listens, and so needs none of the session's tools.
+    Observe,
 }
 
 /// What a client knows when it comes back.

@@ -29,6 +29,8 @@ struct Client {
     is_follower: bool,
     /// Whether it has a state to which entries apply.
     is_welcomed: bool,
+    /// Whether it is a UI or a script that may need the tools.
+    is_user: bool,
     /// Set for a remote UI.
     feed: Option<Feed>,
 }
@@ -53,15 +55,21 @@ impl Clients {
             peer,
             is_follower: false,
             is_welcomed: false,
+            is_user: false,
             feed: None,
         };
         self.connected.insert(connection, client);
     }
 
-    /// Returns whether a UI or a script is connected, as opposed to a tool in the daemon.
-    pub(super) fn has_socket(&self) -> bool {
-        let mut all = self.connected.values();
-        all.any(|client| client.peer.socket().is_some())
+    /// Notes that a client outside the daemon may need the tools.
+    pub(super) fn mark_as_user(&mut self, connection: ConnectionId) {
+        if let Some(client) = self.connected.get_mut(&connection) {
+            client.is_user = true;
+        }
+    }
+
+    pub(super) fn has_user(&self) -> bool {
+        self.connected.values().any(|client| client.is_user)
     }
 
     pub(super) fn peer(&self, connection: ConnectionId) -> Option<&Peer> {

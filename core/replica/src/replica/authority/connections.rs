@@ -88,7 +88,7 @@ impl Authority {
             let message = "the session has run out of client ids";
             return Err(ErrorMessage::new(ErrorCode::Limit, message));
         }
-        let is_watcher = hello.takeover == Takeover::Watch;
+        let is_watcher = matches!(hello.takeover, Takeover::Watch | Takeover::Observe);
         let record = new_record(id, secret.hash(), is_watcher);
         self.attachments.insert(now, kind, record);
         Ok(id)
@@ -99,6 +99,7 @@ impl Authority {
         let is_due = match takeover {
             _ if !self.attachments.is_ui(id) => false,
             Takeover::Watch => canary::is_on(Canary::WatcherLeads),
+            Takeover::Observe => false,
             Takeover::Transfer => !self.join_others(now, id),
             Takeover::Steal => true,
         };
