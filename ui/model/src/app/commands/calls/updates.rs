@@ -47,10 +47,19 @@ impl Calls<'_> {
             self.keys.gate.queue.unwind();
         }
         match remedy? {
+            // It would take the keys from whatever the user has turned to.
+            Remedy::HandOver(next) if self.is_unwanted_dialog(ws, &next) => {}
             Remedy::Ask(question) => self.keys.overlays.protected.trust.ask(question),
             Remedy::HandOver(next) | Remedy::Report(next) => return Some(next),
         }
         None
+    }
+
+    /// Returns whether a fallback opens a dialog, although the user no longer waits for one.
+    fn is_unwanted_dialog(&self, ws: &Workspace, fallback: &Invocation) -> bool {
+        let command = tools::ToolCommand::of(ws, fallback);
+        !self.keys.overlays.dialogs.awaits_tool()
+            && command.is_some_and(|command| command.opens_dialog(ws))
     }
 
     pub(crate) fn on_update(&mut self, ws: &mut Workspace, tool: AttachmentId, update: Update) {

@@ -70,6 +70,25 @@ fn a_save_waits_for_a_formatter_and_for_the_one_that_replaces_it() {
 }
 
 #[test]
+fn a_fallback_opens_its_dialog_unless_the_user_has_closed_the_first() {
+    for (keys, expected) in [("F12", &["Format", "Fmt"][..]), ("F12 Esc", &["Format"])] {
+        let mut rig = Rig::with_command("Format");
+        rig.set(COMMAND.at("Fmt").set(("t", "formats")));
+        rig.world.set("tool.t.overlay-commands", "Format Fmt");
+        rig.keys(keys);
+        let first = rig.origin().request;
+        let blocked = Update::CommandBlocked {
+            name: "Format".into(),
+            error: "no server".into(),
+            obstacle: Obstacle::Unsupported,
+        };
+        rig.send(ToUi::Overlay(rig.tool, blocked));
+        rig.end(first, "Format");
+        assert_eq!(rig.commands(), expected, "{keys}");
+    }
+}
+
+#[test]
 fn only_its_own_failure_stops_a_macro_and_typed_keys_go_on() {
     for (fails, expected) in [(true, "mx|"), (false, "mmx|")] {
         let mut rig = Rig::new("|");
