@@ -70,7 +70,7 @@ const TO_START: &str = "\x1b[1;5H";
 pub(super) const PUT: &str = "\x13";
 const TO_TAG: &str = "\x1bOS";
 const UNDO: &str = "\x1a";
-const EXIT: &str = "\x11";
+pub(super) const EXIT: &str = "\x11";
 
 /// A file of the project's cases.
 fn case(name: &str) -> Vec<u8> {

@@ -32,6 +32,7 @@ mod load;
 mod logins;
 mod lsp;
 mod markdown;
+mod neighbours;
 mod overlap;
 mod overlays;
 mod panels;

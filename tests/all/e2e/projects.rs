@@ -1,13 +1,15 @@
 //! Each project has its own session.
 
 use std::fs;
+use std::io::{BufRead as _, BufReader};
 use std::path::PathBuf;
+use std::process::Stdio;
 
 use apex_tests::harness::home::{Patience, text};
 use apex_tests::harness::{Ended, Home, Pty};
 use serde_json::{Value, json};
 
-use super::{EXIT, UNDO};
+use super::{EXIT, PUT, UNDO};
 
 /// A user with the repositories `shop` and `blog`, each with the file `notes`.
 struct User(Home);
@@ -200,13 +202,13 @@ fn a_ui_switches_projects_without_losing_a_key_and_warns_of_all_unsaved_text() {
     screen.keys("\x0bPblog");
     screen.wait_for("open this folder as a project");
     screen.keys("\r");
-    screen.wait_gone("unsaved of shop");
-    screen.wait_for(" blog ");
-    assert_eq!(user.sessions().len(), 2);
-
+    screen.wait_gone("open this folder as a project");
     screen.keys(EXIT);
     screen.wait_for("shop/notes");
     screen.wait_for("Go to shop");
+    screen.wait_for(" blog ");
+    assert!(!screen.text().contains("unsaved of shop"));
+    assert_eq!(user.sessions().len(), 2);
     screen.keys("\x1b[27u");
     screen.wait_gone("Go to shop");
 
@@ -214,6 +216,122 @@ fn a_ui_switches_projects_without_losing_a_key_and_warns_of_all_unsaved_text() {
     screen.wait_for("1 unsaved");
     screen.keys("\rahead ");
     screen.wait_for("unsaved ahead of shop");
+}
+
+#[test]
+fn keys_that_a_terminal_would_take_for_itself_survive_any_moment_of_a_switch() {
+    const COUNT: usize = 20;
+    let user = User::new();
+    user.open_both();
+    let blog = user.session_of("blog");
+    let mut screen = user.screen("shop", &["notes"]);
+    screen.wait_for("of shop");
+
+    for _ in 0..COUNT {
+        for label in [blog["label"].as_str().unwrap(), "main"] {
+            screen.keys(&format!("\x1b[19~Sessions {label}\r"));
+            // Outside raw mode, Ctrl-S stops the output.
+            screen.keys("x");
+            screen.keys(PUT);
+        }
+    }
+    for project in ["shop", "blog"] {
+        let expected = format!("{}of {project}\n", "x".repeat(COUNT));
+        let saved = || fs::read_to_string(user.path(project).join("notes")).unwrap();
+        User::wait("a key is missing", || saved() == expected);
+    }
+}
+
+#[test]
+fn window_events_cover_all_projects_and_do_not_keep_their_tools_running() {
+    let user = User::new();
+    user.configure("session.idle-seconds = 1");
+    user.0.add_tidy();
+    user.ok_in("shop", &["open", "notes"]);
+    user.ok_in("shop", &["--session", "named", "open", "apart"]);
+    let mut command = user.0.command(&["window", "events"]);
+    command
+        .current_dir(user.path("shop"))
+        .stdout(Stdio::piped());
+    let mut script = command.spawn().unwrap();
+    let mut lines = BufReader::new(script.stdout.take().unwrap()).lines();
+    let mut expect = |event: &str, name: &str| {
+        let is_meant = |line: &String| line.starts_with(event) && line.ends_with(name);
+        let mut all = lines.by_ref().map(Result::unwrap);
+        let line = all.find(|line| is_meant(line) || line.contains("apart"));
+        assert!(line.as_ref().is_some_and(is_meant), "{line:?}");
+    };
+    User::wait("the script has not joined", || {
+        user.session_of("shop").to_string().contains("apex window")
+    });
+
+    user.ok_in("shop", &["--session", "named", "open", "apart-too"]);
+    user.ok_in("blog", &["open", "notes"]);
+    expect("new", "blog/notes");
+    user.edit("blog/notes", "1 c/changed\\n/");
+    user.0.ok(&["put", "blog/notes"]);
+    expect("put", "blog/notes");
+    user.ok_in("shop", &["open", "more"]);
+    expect("new", "shop/more");
+
+    User::wait("the tools of blog still run", || !user.has_tools("blog"));
+    user.0.ok(&["daemon", "stop"]);
+    assert!(!script.wait().unwrap().success());
+}
+
+#[test]
+fn an_added_folder_leads_to_its_project_until_it_is_forgotten() {
+    let user = User::new();
+    fs::create_dir_all(user.path("api/.git")).unwrap();
+    user.open_both();
+    let blog = user.session_of("blog")["label"].clone();
+    let window = user.0.window_id("blog/notes");
+    let run = |command: &str| user.0.run(&["window", "-w", &window, "exec", command]);
+    let session_with = |file: &str| {
+        user.ok_in("api", &["open", file]);
+        let windows = user.0.json(&["window", "ls", "--json"]);
+        let mut windows = windows.as_array().unwrap().iter();
+        let found = windows.find(|window| window["name"] == json!(user.path("api").join(file)));
+        found.unwrap()["session"].clone()
+    };
+
+    assert!(
+        run("AddFolder ../api")
+            .text()
+            .contains("api/ to the project")
+    );
+    for (command, refusal) in [
+        ("AddFolder ../api/", "has it already"),
+        ("AddFolder .", "has it already"),
+        ("AddFolder ..", "open it as a project instead"),
+        ("AddFolder ~", "the home directory is not a project"),
+        ("AddFolder /", "the home directory is not a project"),
+        ("AddFolder notes", "is not a folder"),
+        ("AddFolder ../missing", "is not a folder"),
+        ("AddFolder", "name a folder"),
+        ("ForgetFolder ../shop", "is not an added folder"),
+    ] {
+        let ended = run(command);
+        assert!(ended.stderr.contains(refusal), "{command}: {ended:?}");
+    }
+    assert_eq!(session_with("first"), blog);
+    user.0.ok(&["daemon", "restart"]);
+    assert_eq!(session_with("second"), blog);
+
+    assert_eq!(run("ForgetFolder ../api").code, Some(0));
+    assert_ne!(session_with("third"), blog);
+}
+
+#[test]
+fn the_first_format_of_added_folders_still_opens() {
+    let home = Home::new();
+    let export = concat!(env!("CARGO_MANIFEST_DIR"), "/data/folders-1.apex");
+    assert_eq!(home.ok(&["import", export]), "main\n");
+
+    let window = home.window_id("shop/notes");
+    let command = "ForgetFolder /tmp/apex-fixture/api";
+    let report = home.ok(&["window", "-w", &window, "exec", command]);
+    assert_eq!(report, "took /tmp/apex-fixture/api/ out of the project\n");
 }
 
 #[test]

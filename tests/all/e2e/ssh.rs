@@ -73,6 +73,30 @@ impl Machines {
     }
 }
 
+#[test]
+fn a_ui_switches_projects_without_another_login() {
+    let machines = Machines::new("");
+    machines.write("blog/.git/HEAD", "");
+    machines.write("blog/notes", "of blog\n");
+    let mut open = machines.there.command(&["open", "notes"]);
+    let mut pty = machines.screen();
+    let opened = open
+        .current_dir(machines.there.path().join("blog"))
+        .output();
+    assert!(opened.unwrap().status.success());
+    let count = machines.sshd.connection_count();
+
+    pty.keys("here\x0bPblog");
+    pty.wait_for("blog  2 windows");
+    pty.keys("\rahead ");
+    pty.wait_for("ahead of blog");
+    pty.keys("\x0bP");
+    pty.wait_for("1 unsaved");
+    pty.keys("\r again");
+    pty.wait_for("here again");
+    assert_eq!(machines.sshd.connection_count(), count);
+}
+
 fn save_and_exit(mut ui: Pty) {
     ui.keys(PUT);
     ui.wait_gone("•");

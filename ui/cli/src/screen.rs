@@ -15,7 +15,7 @@ use apex_client::link::LinkError;
 use apex_client::link::connection::Connection;
 use apex_client::link::route::Route;
 use apex_client::path::{name_of, path_of};
-use apex_client::tui::{self, UiError};
+use apex_client::tui::{Screen, UiError};
 use apex_replica::ids::SessionId;
 use apex_replica::model::entry::AttachmentKind;
 use apex_replica::protocol::request::Inspection;
@@ -28,7 +28,6 @@ use apex_ui_model::spool::Recording;
 use apex_ui_model::{FileArgument, Opening};
 
 pub(super) use self::handover::Handover;
-use self::handover::RawTerminal;
 use crate::ask::{Asker, Context, Missing};
 use crate::error::CliError;
 use crate::output::Output;
@@ -53,8 +52,8 @@ pub(super) struct Request {
     pub(super) options: FileOptions,
     /// Inputs to route once the files are open.
     pub(super) inputs: Vec<Input>,
-    /// The keys that the user has typed since choosing this session in another.
-    pub(super) typed_ahead: Vec<Input>,
+    /// The user's choice of this session in another.
+    pub(super) switch: Option<Switch>,
     /// Whether the session already has something to show, such as standard input, and so needs no
     /// directory listing.
     pub(super) has_input: bool,
@@ -78,7 +77,7 @@ impl Request {
             comparison: None,
             options: FileOptions::default(),
             inputs: Vec::new(),
-            typed_ahead: Vec::new(),
+            switch: None,
             has_input: false,
             shares_environment: false,
             is_read_only: false,
@@ -135,7 +134,7 @@ pub(super) async fn run(
 ) -> Result<(), CliError> {
     let mut context = context.clone();
     // A switch shows the other session as it is, and brings this login to it.
-    let switch = Request {
+    let template = Request {
         takeover: if request.takeover == Takeover::Watch {
             Takeover::Watch
         } else {
@@ -152,28 +151,58 @@ pub(super) async fn run(
         // Like a switch, it shows the session as it is.
         (context.directory, request.has_input) = ("/".into(), true);
     }
-    let mut raw = None;
-    while let Some(next) = attach(&context, request, raw.take(), output).await? {
-        raw = Some(RawTerminal::hold().map_err(CliError::System)?);
-        let mut asker = Asker::connect(&context, Missing::Start).await?;
-        let sessions = asker.sessions().await?;
-        let exists = sessions.iter().any(|info| info.label == next.label);
-        context.first.replace(Some(asker));
-        context = context.in_session(&next.label);
-        // The root is in no project, so each project keeps its environment. A new session starts
-        // where `apex --session` would have started it.
-        context.directory = if exists {
-            "/".into()
-        } else {
-            directory.clone()
+
+    let modes = request.handover.as_ref().and_then(Handover::user_modes);
+    let mut arguments = request.restart_arguments(&context);
+    let mut start = prepare(&context, request).await?;
+    let mut screen = Screen::enter(modes).map_err(CliError::Screen)?;
+    let farewell = loop {
+        let (farewell, sequel) = screen.show(start).await.map_err(CliError::Screen)?;
+        let switch = match sequel {
+            Some(Sequel::Session(switch)) => switch,
+            Some(Sequel::Restart(keys)) => return Err(handover::restart(screen, &arguments, keys)),
+            None => break farewell,
         };
-        request = Request {
-            has_input: exists,
-            typed_ahead: next.keys,
-            ..switch.clone()
+
+        context = context.in_session(&switch.label);
+        arguments = template.restart_arguments(&context);
+        let loss = switch.loss();
+        let request = Request {
+            switch: Some(switch),
+            ..template.clone()
         };
+        let prepared = prepare_switch(&mut context, request, &directory).await;
+        start = prepared.map_err(|error| failed_switch(&context, &error, loss))?;
+    };
+
+    drop(screen);
+    if !farewell.is_empty() {
+        output.line(context.route.advise(&farewell))?;
     }
     Ok(())
+}
+
+/// Like [`prepare`]. A session that does not exist yet starts in `directory`.
+async fn prepare_switch(
+    context: &mut Context,
+    mut request: Request,
+    directory: &Path,
+) -> Result<Start, CliError> {
+    let mut asker = Asker::connect(context, Missing::Start).await?;
+    let sessions = asker.sessions().await?;
+    context.first.replace(Some(asker));
+
+    let exists = sessions.iter().any(|info| info.label == context.session);
+    request.has_input = exists;
+    // The root is in no project, so each project keeps its environment.
+    context.directory = if exists { "/".into() } else { directory.into() };
+    prepare(context, request).await
+}
+
+fn failed_switch(context: &Context, error: &CliError, loss: Option<String>) -> CliError {
+    let cause = format!("cannot switch to the session {}: {error}", context.session);
+    let lines = Vec::from_iter([cause].into_iter().chain(loss));
+    CliError::Screen(UiError::Lost(lines.join("\n")))
 }
 
 /// Returns whether a local argument says more about the project than the working directory does.
@@ -199,14 +228,8 @@ fn project_path(
     (is_project && !options.waits).then(|| named.clone())
 }
 
-/// Runs the UI on one session. Returns the session that the user switched to, if any.
-async fn attach(
-    context: &Context,
-    request: Request,
-    raw: Option<RawTerminal>,
-    output: &mut Output,
-) -> Result<Option<Switch>, CliError> {
-    let restart_arguments = request.restart_arguments(context);
+/// Connects, and gathers what the UI of one session starts with.
+async fn prepare(context: &Context, request: Request) -> Result<Start, CliError> {
     let (takeover, options, missing) = (request.takeover, request.options, request.missing());
     let to_file = |Place { path, address }| FileArgument { path, address };
     let files = request.places.into_iter().map(to_file).collect();
@@ -253,9 +276,8 @@ async fn attach(
     (opening.is_private, opening.waits) = (options.is_private, options.waits);
     (opening.keys, opening.snippets) = (keys, snippets);
     (opening.inputs, opening.name) = (request.inputs, request.name.or_else(user_name));
-    opening.typed_ahead = request.typed_ahead;
-    let is_switch = raw.is_some();
-    opening.has_neighbours = is_switch || context.other_sessions().next().is_some();
+    opening.switch = request.switch;
+    opening.has_neighbours = context.other_sessions().next().is_some();
     opening.comparison = request.comparison;
     opening.vim_keys = request.vim_keys;
     if let Some(handover) = &request.handover {
@@ -275,28 +297,13 @@ async fn attach(
     } else if request.shares_environment {
         connection.share_environment(directory);
     }
-    let start = Start {
+    Ok(Start {
         connection,
         hello,
         opening,
         spool: SpoolFile::new(dir),
         orphans: left,
-    };
-    if let Some(handover) = &request.handover {
-        // The UI saves these modes for its exit, and at once makes the terminal raw again.
-        handover.restore_terminal();
-    }
-    drop(raw);
-    let (farewell, sequel) = tui::run(start).await.map_err(CliError::Screen)?;
-    let next = match sequel {
-        Some(Sequel::Restart(keys)) => return Err(handover::restart(&restart_arguments, keys)),
-        Some(Sequel::Session(switch)) => Some(switch),
-        None => None,
-    };
-    if !farewell.is_empty() {
-        output.line(context.route.advise(&farewell))?;
-    }
-    Ok(next)
+    })
 }
 
 /// Leaves of what earlier screens left behind that of the context's session which the daemon does

@@ -19,8 +19,8 @@ use apex_ui_model::theme::{Depth, Surroundings, Theme, rgb};
 use apex_ui_model::{Effect, Event, TERMINAL_COPY_LEN_MAX};
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
 use rustix::io::Errno;
-use rustix::stdio::{stdin, stdout};
-use rustix::termios::{SpecialCodeIndex, isatty, tcgetattr, tcgetsid};
+use rustix::stdio::stdin;
+use rustix::termios::{SpecialCodeIndex, Termios, tcgetattr, tcgetsid};
 use tokio::io::Interest;
 use tokio::io::unix::AsyncFd;
 use tokio::signal::unix::{Signal, SignalKind, signal};
@@ -73,20 +73,45 @@ impl From<io::Error> for UiError {
 /// The final message, and what follows.
 type Outcome = Result<(String, Option<Sequel>), UiError>;
 
-/// Shows a session until the user leaves it, and restores the terminal.
+/// The user's terminal, which shows one session after another. Dropping it restores the terminal.
 ///
-/// Without `dyn`, the event loop would be compiled in the caller's crate, which is less optimized.
-pub fn run(start: Start) -> Pin<Box<dyn Future<Output = Outcome>>> {
-    Box::pin(show(start))
+/// It stays raw in between. Otherwise the system would take keys such as Ctrl-Q and Ctrl-C.
+pub struct Screen(Box<Tui>);
+
+impl std::fmt::Debug for Screen {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str("Screen")
+    }
 }
 
-pub(crate) async fn show(start: Start) -> Outcome {
-    if !isatty(stdin()) || !isatty(stdout()) {
-        return Err(UiError::NotATerminal);
+impl Screen {
+    /// Takes the terminal. `modes` are those of the user, if an earlier process has left it raw.
+    ///
+    /// # Errors
+    /// The terminal cannot be used.
+    pub fn enter(modes: Option<Termios>) -> Result<Self, UiError> {
+        Ok(Self(Box::new(Tui::enter(modes)?)))
     }
-    let mut tui = Tui::enter()?;
+
+    /// Shows a session until the user leaves it.
+    ///
+    /// Without `dyn`, the event loop would be compiled in the caller's crate, which is less
+    /// optimized.
+    pub fn show(&mut self, start: Start) -> Pin<Box<dyn Future<Output = Outcome> + '_>> {
+        Box::pin(show(&mut self.0, start))
+    }
+
+    /// Gives the terminal up, but leaves it raw for the next process. Returns the user's modes.
+    #[must_use]
+    pub fn leave_raw(self) -> Option<Termios> {
+        self.0.terminal.leave_raw()
+    }
+}
+
+async fn show(tui: &mut Tui, start: Start) -> Outcome {
+    tui.begin_session()?;
     let mut driver = Driver::new(start, Terminal::size()?);
-    driver.handle(surroundings(None));
+    driver.handle(surroundings(tui.background.as_deref()));
     let busy = tui.busy.clone();
     driver.report_to(Progress::new(move |work, stage| {
         let reaction = busy.borrow_mut().report(work, stage, read_waiting);
@@ -96,8 +121,8 @@ pub(crate) async fn show(start: Start) -> Outcome {
         }
         reaction == Reaction::Cancel
     }));
-    let ending = Box::pin(driver.run(&mut tui)).await;
-    match (ending.message, tui.error) {
+    let ending = Box::pin(driver.run(tui)).await;
+    match (ending.message, tui.error.take()) {
         (Ok(message), _) => Ok((message, ending.sequel)),
         (Err(message), Some(error)) if message == error.to_string() => Err(error),
         (Err(message), _) => Err(UiError::Lost(message)),
@@ -119,6 +144,8 @@ struct Tui {
     busy: Rc<RefCell<Busy>>,
     decoder: Decoder,
     converter: Converter,
+    /// The terminal's answer to the query for its background colour.
+    background: Option<String>,
     read_at: Instant,
     /// Whether keys were read since the screen last changed.
     awaits_frame: bool,
@@ -128,11 +155,11 @@ struct Tui {
 }
 
 impl Tui {
-    fn enter() -> io::Result<Self> {
+    fn enter(modes: Option<Termios>) -> io::Result<Self> {
         if let Some(device) = apex_sys::terminal::replacement(stdin()) {
             rustix::stdio::dup2_stdin(device)?;
         }
-        let mut terminal = Terminal::enter(depth())?;
+        let mut terminal = Terminal::enter(depth(), modes)?;
         // Until the theme is known, the terminal's own background avoids a flash.
         terminal.set_theme(Theme::Terminal);
         terminal.ask_background()?;
@@ -154,18 +181,25 @@ impl Tui {
             ],
             _file_too_large: signal(file_too_large)?,
             bytes: vec![0; READ_LEN].into(),
-            // Keys can arrive before the session says which keymap it has.
-            decoder: Decoder::default()
-                .marking_control_characters(may_backspace_be_ctrl_h())
-                .expecting_escapes(true),
+            decoder: Decoder::default().marking_control_characters(may_backspace_be_ctrl_h()),
             busy: Rc::default(),
             converter: Converter::default(),
+            background: None,
             read_at: Instant::now(),
             awaits_frame: false,
             must_suspend: false,
             is_answering: false,
             error: None,
         })
+    }
+
+    /// Undoes what the last session has asked for. Its frame stays until the next one's first.
+    fn begin_session(&mut self) -> io::Result<()> {
+        // Keys can arrive before the session says which keymap it has.
+        self.decoder = std::mem::take(&mut self.decoder).expecting_escapes(true);
+        self.terminal.forget();
+        self.terminal.set_title(None)?;
+        Terminal::track_motion(false)
     }
 
     async fn wait(&mut self) -> io::Result<Vec<Event>> {
@@ -251,6 +285,7 @@ impl Tui {
         if let Some(report) = self.decoder.take_background() {
             self.terminal.set_background(rgb::from_report(&report));
             events.push(surroundings(Some(&report)));
+            self.background = Some(report);
         }
         events.extend(self.decoder.take_clipboard().map(Event::Clipboard));
         events.extend(self.convert(decoded));

@@ -151,6 +151,8 @@ impl App {
         }
         ws.peers.name = opening.name.take();
         ws.own_vim_keys = vim_keys;
+        let origin = opening.switch.as_ref().map(|switch| switch.origin.clone());
+        ws.neighbours = workspace::neighbours::Neighbours::new(opening.has_neighbours, origin);
         ws.server = opening.server.as_ref().map(|server| server.name.clone());
         ws.geometry.is_browser = opening.has_controls;
         Self {

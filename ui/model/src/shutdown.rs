@@ -34,8 +34,20 @@ pub enum Sequel {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Switch {
     pub label: String,
+    /// The label of the session that the user has left.
+    pub(crate) origin: String,
     /// The keys that were typed after the choice, and so are meant for that session.
     pub keys: Vec<Input>,
+}
+
+impl Switch {
+    /// Says what is lost if the session is not reached. The keys are only counted, because they may
+    /// be a password for a terminal there.
+    #[must_use]
+    pub fn loss(&self) -> Option<String> {
+        let count = self.keys.len();
+        (count > 0).then(|| format!("the last {count} keys were not applied"))
+    }
 }
 
 /// Input for a terminal that the daemon has not confirmed. Later releases must read its fields.
@@ -84,7 +96,11 @@ impl Shutdown {
             return Ok(self.farewell.clone());
         }
         let farewell = Some(self.farewell.clone()).filter(|text| !text.is_empty());
-        let lines = before.into_iter().chain([farewell]).chain(after).flatten();
-        Err(lines.collect::<Vec<_>>().join("\n"))
+        let loss = match &self.sequel {
+            Some(Sequel::Session(switch)) => switch.loss(),
+            Some(Sequel::Restart(_)) | None => None,
+        };
+        let lines = before.into_iter().chain([loss, farewell]).chain(after);
+        Err(lines.flatten().collect::<Vec<_>>().join("\n"))
     }
 }

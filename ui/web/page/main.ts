@@ -23,7 +23,10 @@ import { download, hasTransfers, upload } from "./transfers";
 
 const BELL_MS = 120;
 
-const session = new Session(present);
+const session = new Session(present, () => {
+  media.clear();
+  mouse.tracksMotion = false;
+});
 const { report } = session;
 const screen = new Screen();
 const media = new MediaLayer(screen, followLink);

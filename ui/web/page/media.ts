@@ -46,14 +46,23 @@ export class MediaLayer {
       replace(pane, picture);
       picture.show(change.picture, bytes);
     } else if (change.message === null) {
-      replace(pane, undefined);
-      pane.box.remove();
-      this.panes.delete(window);
+      this.remove(window, pane);
     } else {
       replace(pane, undefined);
       pane.box.replaceChildren(create("p", change.message));
     }
     this.place();
+  }
+
+  clear(): void {
+    for (const [window, pane] of this.panes) this.remove(window, pane);
+    this.embeds = [];
+  }
+
+  private remove(window: string, pane: Pane): void {
+    replace(pane, undefined);
+    pane.box.remove();
+    this.panes.delete(window);
   }
 
   private pane(window: string): Pane {

@@ -4,7 +4,7 @@ import { Connection } from "./connection";
 import { Jobs } from "./jobs";
 import { Loading } from "./loading";
 import type { Link } from "./login";
-import type { Ended, FromWorker, Input, Report, Reporter, ToWorker } from "./messages";
+import type { Ended, FromWorker, Input, Report, Reporter, SpoolNames, ToWorker } from "./messages";
 import { hasDownloads, offerDownload, offerForeignSpool, showBanner, showEnding } from "./notice";
 import { chooseSession, spoolNames, startOf } from "./tab";
 
@@ -12,6 +12,8 @@ import { chooseSession, spoolNames, startOf } from "./tab";
 const RETRY_MS = 1000;
 /** How long the user must pause before an outdated page reloads, since keys would be lost. */
 const PAUSE_MS = 2000;
+/** The reports that describe the page. The next session needs the last of each too. */
+const CONDITIONS = ["resize", "background", "foreground"];
 
 /** The messages about the screen and the desktop. */
 export type Presented = FromWorker & {
@@ -45,8 +47,14 @@ export class Session {
   private isModelAtRisk = false;
   /** Whether the first attempt to connect has failed. Keys then have no target. */
   private hasFailed = false;
+  private spool: SpoolNames | undefined;
+  private readonly conditions = new Map<string, Report>();
 
-  constructor(private readonly present: (message: Presented) => void) {
+  /** `onSwitch` removes what belongs to a session that the user has left. */
+  constructor(
+    private readonly present: (message: Presented) => void,
+    private readonly onSwitch: () => void,
+  ) {
     this.worker.onmessage = ({ data }: MessageEvent<FromWorker>) => {
       this.receive(data);
     };
@@ -70,6 +78,10 @@ export class Session {
       if (this.state === "connecting" && this.hasFailed) return;
       this.planReload();
     }
+    for (const report of reports) {
+      const kind = CONDITIONS.find((name) => typeof report === "object" && name in report);
+      if (kind !== undefined) this.conditions.set(kind, report);
+    }
     const left = reports.filter((report) => !this.jobs.intercept(report));
     this.post({ type: "inputs", inputs: left.map((report) => ({ report })) });
   };
@@ -91,7 +103,8 @@ export class Session {
         return;
       }
       const job = this.jobs.memory;
-      this.post({ type: "start", start: startOf(link), spool: spoolNames(link), job });
+      this.spool ??= spoolNames(link);
+      this.post({ type: "start", start: startOf(link), spool: this.spool, job });
     }
     this.enter("online");
     this.send("connected");
@@ -173,12 +186,23 @@ export class Session {
     if (nextSession !== null) chooseSession(nextSession);
     if (isError) {
       this.end("apex has stopped", message);
-    } else if (nextSession === null && !this.isStale) {
-      this.end("You have left the session", message || "It keeps running, with all its windows.");
-    } else {
+    } else if (this.isStale) {
       this.stop();
       location.reload();
+    } else if (nextSession === null) {
+      this.end("You have left the session", message || "It keeps running, with all its windows.");
+    } else {
+      this.beginSwitch();
     }
+  }
+
+  /** The worker stays, and holds the user's keys for the next session. */
+  private beginSwitch(): void {
+    this.hasFailed = false;
+    this.enter("connecting");
+    this.onSwitch();
+    this.report(...this.conditions.values());
+    this.connection.open(0);
   }
 
   private failToLoad(reason: string): void {

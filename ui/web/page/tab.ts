@@ -38,7 +38,7 @@ export function spoolNames({ greeting }: Link): SpoolNames {
   return { own, previous, recovers: !greeting.readOnly };
 }
 
-/** Makes the next page in this tab attach to another session. */
+/** Makes this tab attach to another session, also after a reload. */
 export function chooseSession(label: string): void {
   sessionStorage.setItem(SESSION, label);
 }

@@ -10,7 +10,7 @@ use apex_ui_model::handshake::Handshake;
 use apex_ui_model::heartbeat::Heartbeat;
 use apex_ui_model::input::Buttons;
 use apex_ui_model::remote::{LoginEffect, LoginEvent, is_denial};
-use apex_ui_model::shutdown::{Cleanup, Sequel, Shutdown};
+use apex_ui_model::shutdown::{Cleanup, Sequel, Shutdown, Switch};
 use apex_ui_model::spool::{Change, Recording};
 use apex_ui_model::{Effect, Event, Model};
 
@@ -49,12 +49,16 @@ impl Driver {
     /// Handles an input. Returns whether more may follow before the outputs are taken.
     pub(crate) fn handle(&mut self, input: Input, bytes: &[u8]) -> bool {
         match input {
+            // These are about the connection of the session that was left.
+            Input::Connected | Input::Received | Input::Ping | Input::Lost(_)
+                if self.model.is_none() && !self.startup.has_start => {}
             Input::Orphan(path) => drop(self.startup.found.insert(path, Recording::decode(bytes))),
             Input::Claimed(paths) => {
                 self.startup.adopt(&paths);
                 self.join();
             }
             Input::Start(start) => {
+                self.startup.has_start = true;
                 self.snapshot_len_max = start.snapshot_len_max;
                 self.startup.start = *start;
             }
@@ -297,6 +301,15 @@ impl Driver {
         self.outputs.push_back(output);
     }
 
+    /// Starts afresh, so that the keys from now on wait for the next session.
+    fn begin_switch(&mut self, switch: Switch) {
+        *self = Self {
+            outputs: std::mem::take(&mut self.outputs),
+            ..Self::default()
+        };
+        self.startup.switch = Some(switch);
+    }
+
     fn shut_down(&mut self, shutdown: Shutdown) {
         let mut cleanup = Cleanup {
             spool: self.has_spool.then(|| "this browser's storage".into()),
@@ -311,7 +324,10 @@ impl Driver {
         let mut message = shutdown.message(cleanup);
         let mut next_session = None;
         match shutdown.sequel {
-            Some(Sequel::Session(switch)) => next_session = Some(switch.label),
+            Some(Sequel::Session(switch)) => {
+                next_session = Some(switch.label.clone());
+                self.begin_switch(switch);
+            }
             // They may be a password, so the browser's storage must not carry them over.
             Some(Sequel::Restart(keys)) if !keys.is_empty() => {
                 let lost = "apex was upgraded before a terminal got your last keys; reload";

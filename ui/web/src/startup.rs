@@ -15,6 +15,7 @@ use apex_replica::protocol::{
 };
 use apex_ui_model::layout::Size;
 use apex_ui_model::progress::{Progress, Stage};
+use apex_ui_model::shutdown::Switch;
 use apex_ui_model::spool::Recording;
 use apex_ui_model::{Event, Model, Opening};
 
@@ -28,10 +29,14 @@ const QUERY: RequestId = RequestId::new(1);
 #[derive(Debug, Default)]
 pub(crate) struct Startup {
     pub(crate) start: Start,
+    /// Whether the page has sent that. After a switch it first makes a new connection.
+    pub(crate) has_start: bool,
     /// The spools that no page owns, by path, until this page has claimed its share.
     pub(crate) found: BTreeMap<String, Recording>,
     /// The spools that this page has claimed.
     orphans: Vec<Recording>,
+    /// The user's choice of this session in another.
+    pub(crate) switch: Option<Switch>,
     /// Input and settings for the model.
     pub(crate) events: Vec<Event>,
 }
@@ -111,6 +116,7 @@ impl Startup {
     pub(crate) fn into_model(self) -> Model {
         apex_ui_model::pages::provide(apex_manual::PAGES);
         let mut opening = Opening::default();
+        opening.switch = self.switch;
         for orphan in &self.orphans {
             opening.inherit(orphan);
         }

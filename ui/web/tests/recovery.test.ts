@@ -133,9 +133,7 @@ scenario("a spool follows its session, and not the session's name", async (user)
 
   const second = await user.visit(url, tab.page.context());
   await second.waitFor("run Sessions work");
-  const switched = second.page.waitForEvent("load");
   await command(second, "Sessions work");
-  await switched;
   await second.waitFor("¶");
   await until("the spool's removal", async () => !(await stored(tab)).includes("¶"));
 });
@@ -226,4 +224,24 @@ PATH='${dirname(APEX)}':$PATH exec sh -c "$command"
   await tab.press("Enter");
   await tab.press("Control+s");
   await user.waitForFile("notes", "first text\n");
+});
+
+scenario("keys typed during a switch reach the other session, and the page stays", async (user) => {
+  user.write("notes", "first\n");
+  const other = user.write("other", "second\n");
+  const tab = await user.open("notes");
+  await tab.waitFor("first");
+  await user.apex("--session", "work", "open", other);
+  await tab.page.evaluate(() => (document.body.dataset["mark"] = "kept"));
+
+  for (const label of ["work", "main", "work"]) {
+    await command(tab, `Sessions ${label}`);
+    await tab.type(`to ${label} `);
+  }
+  await tab.waitFor("to work to work second");
+  assert.equal(await user.apex("--session", "main", "cat", "notes"), "to main first\n");
+  assert.equal(await tab.page.locator("body").getAttribute("data-mark"), "kept");
+
+  await tab.page.reload();
+  await tab.waitFor("to work to work second");
 });

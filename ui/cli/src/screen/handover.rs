@@ -10,6 +10,7 @@ use std::process::Command;
 use std::{fs, io};
 
 use apex_client::link::start::installed_successor;
+use apex_client::tui::Screen;
 use apex_sys::private;
 use apex_ui_model::shutdown::UnsentKeys;
 use rustix::stdio::stdin;
@@ -55,37 +56,22 @@ impl Handover {
         })
     }
 
+    /// Returns the terminal's settings as the user had them.
+    pub(super) fn user_modes(&self) -> Option<Termios> {
+        let mut settings = tcgetattr(stdin()).ok()?;
+        self.modes.apply(&mut settings);
+        Some(settings)
+    }
+
     /// Gives the terminal the user's modes again.
     pub(crate) fn restore_terminal(&self) {
-        self.modes.restore();
-    }
-}
-
-/// Keeps the terminal raw between the UIs of two sessions, so that it queues every key as it is.
-/// Dropping it restores the user's modes.
-#[derive(Debug)]
-pub(super) struct RawTerminal(Modes);
-
-impl RawTerminal {
-    pub(super) fn hold() -> io::Result<Self> {
-        make_raw().map(Self)
-    }
-}
-
-impl Drop for RawTerminal {
-    fn drop(&mut self) {
-        self.0.restore();
+        if let Some(settings) = self.user_modes() {
+            tcsetattr(stdin(), OptionalActions::Now, &settings).ok();
+        }
     }
 }
 
 impl Modes {
-    fn restore(&self) {
-        if let Ok(mut settings) = tcgetattr(stdin()) {
-            self.apply(&mut settings);
-            tcsetattr(stdin(), OptionalActions::Now, &settings).ok();
-        }
-    }
-
     fn of(settings: &Termios) -> Self {
         Self {
             input: settings.input_modes.bits().into(),
@@ -109,27 +95,22 @@ impl Modes {
 }
 
 /// Becomes the installed `apex`. Returns only if that fails.
-pub(super) fn restart(arguments: &[OsString], unsent_keys: Vec<UnsentKeys>) -> CliError {
-    let error = match make_raw() {
-        Ok(modes) => {
-            let handover = Handover { modes, unsent_keys };
-            let Err(error) = execute(arguments, &handover);
-            handover.restore_terminal();
-            error
-        }
-        Err(error) => error,
+pub(super) fn restart(
+    screen: Screen,
+    arguments: &[OsString],
+    unsent_keys: Vec<UnsentKeys>,
+) -> CliError {
+    let modes = screen.leave_raw().expect("a screen has the terminal");
+    let handover = Handover {
+        modes: Modes::of(&modes),
+        unsent_keys,
     };
+    let Err(error) = execute(arguments, &handover);
+
+    handover.restore_terminal();
     CliError::Tool(format!(
         "apex was upgraded, but this UI cannot restart: {error}; run `apex` again"
     ))
-}
-
-fn make_raw() -> io::Result<Modes> {
-    let mut settings = tcgetattr(stdin())?;
-    let modes = Modes::of(&settings);
-    settings.make_raw();
-    tcsetattr(stdin(), OptionalActions::Now, &settings)?;
-    Ok(modes)
 }
 
 #[expect(clippy::disallowed_methods, reason = "it replaces this process")]

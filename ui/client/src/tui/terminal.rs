@@ -7,13 +7,15 @@ mod styles;
 
 use std::io;
 use std::rc::Rc;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD as BASE64;
 use rustix::event::{PollFd, PollFlags, poll};
 use rustix::process::{Signal, getpid, kill_current_process_group, kill_process};
+use rustix::stdio::stdin;
+use rustix::termios::{OptionalActions, Termios, tcgetattr, tcsetattr};
 
 use self::scroll::Scroll;
 use self::styles::Styles;
@@ -55,6 +57,8 @@ const GAP_COUNT_MAX: usize = 4;
 
 /// Whether the terminal is in raw mode and shows the alternate screen.
 static IS_ENTERED: AtomicBool = AtomicBool::new(false);
+/// The modes that the terminal gets back, while it is raw.
+static USER_MODES: Mutex<Option<Termios>> = Mutex::new(None);
 /// Whether the cursor has a colour of the theme.
 static IS_CURSOR_COLOURED: AtomicBool = AtomicBool::new(false);
 /// Whether the original title is on the terminal's title stack.
@@ -79,11 +83,12 @@ pub(crate) struct Terminal {
 }
 
 impl Terminal {
-    /// Takes the terminal; a panic restores it before it is reported.
+    /// Takes the terminal; a panic restores it before it is reported. `modes` are those of the
+    /// user, if the terminal is raw already.
     ///
     /// # Errors
     /// When standard input or output is no terminal, or it refuses.
-    pub(crate) fn enter(depth: Depth) -> io::Result<Self> {
+    pub(crate) fn enter(depth: Depth, modes: Option<Termios>) -> io::Result<Self> {
         let before = std::panic::take_hook();
         std::panic::set_hook(Box::new(move |info| {
             restore();
@@ -99,8 +104,15 @@ impl Terminal {
             background: None,
             title: None,
         };
-        take_over()?;
+        take_over(modes)?;
         Ok(terminal)
+    }
+
+    /// Restores the terminal, but leaves it raw. Returns the user's modes.
+    pub(crate) fn leave_raw(self) -> Option<Termios> {
+        let modes = user_modes().take();
+        drop(self);
+        modes
     }
 
     /// Restores the terminal and stops this process. Once it continues, takes the terminal again.
@@ -113,7 +125,7 @@ impl Terminal {
         } else {
             kill_process(getpid(), Signal::STOP)?;
         }
-        take_over()?;
+        take_over(None)?;
         self.forget();
         write_all((title(self.title.as_deref()) + motion(tracks_motion)).as_bytes())
     }
@@ -244,8 +256,17 @@ impl Drop for Terminal {
     }
 }
 
-fn take_over() -> io::Result<()> {
-    crossterm::terminal::enable_raw_mode()?;
+fn user_modes() -> MutexGuard<'static, Option<Termios>> {
+    USER_MODES.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+fn take_over(modes: Option<Termios>) -> io::Result<()> {
+    let modes = modes.map_or_else(|| tcgetattr(stdin()), Ok)?;
+    let mut raw = modes.clone();
+    raw.make_raw();
+    tcsetattr(stdin(), OptionalActions::Now, &raw)?;
+    *user_modes() = Some(modes);
+
     IS_ENTERED.store(true, Ordering::SeqCst);
     let modes = MODES.map(|(set, _)| set).concat();
     write_all((modes + CLEAR).as_bytes())
@@ -260,7 +281,9 @@ pub(crate) fn restore() {
         let sequence: String = [CLEAR, &changes].into_iter().chain(resets).collect();
         // The way out goes on, whatever a terminal that may be gone says.
         let _written = write_all(sequence.as_bytes());
-        let _raw = crossterm::terminal::disable_raw_mode();
+        if let Some(modes) = user_modes().take() {
+            let _restored = tcsetattr(stdin(), OptionalActions::Now, &modes);
+        }
     }
 }
 

@@ -14,8 +14,7 @@ use crate::browser::{BrowserEffect, BrowserEvent};
 use crate::input::{Input, Mouse, MouseReport};
 use crate::layout::Size;
 use crate::remote::{LoginEffect, LoginEvent, PortPair, Server};
-use crate::shutdown::Shutdown;
-use crate::shutdown::UnsentKeys;
+use crate::shutdown::{Shutdown, Switch, UnsentKeys};
 use crate::spool::{Change, Recording};
 use crate::theme::Surroundings;
 use crate::theme::scheme::Scheme;
@@ -256,10 +255,9 @@ pub struct Opening {
     pub vim_keys: Option<bool>,
     /// Terminal input that the UI of an earlier release could not deliver.
     pub unsent_keys: Vec<UnsentKeys>,
-    /// The keys that the user has typed since choosing this session in another.
-    pub typed_ahead: Vec<Input>,
-    /// Whether other sessions exist. The first keys then wait for the list of their unsaved
-    /// buffers, because one of those keys may quit.
+    /// The user's choice of this session in another, with the keys that were typed since.
+    pub switch: Option<Switch>,
+    /// Whether other sessions exist. A switch implies that.
     pub has_neighbours: bool,
     /// The drafts from the recovery files of earlier UIs.
     pub(crate) drafts: Vec<(SessionId, Stored)>,

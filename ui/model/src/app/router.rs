@@ -161,7 +161,12 @@ impl Router {
         router.commands.is_remote = opening.is_remote;
         router.media.is_supported = opening.shows_media;
         router.gate.queue.cause(std::mem::take(&mut opening.inputs));
-        for key in std::mem::take(&mut opening.typed_ahead) {
+        for key in opening
+            .switch
+            .take()
+            .into_iter()
+            .flat_map(|switch| switch.keys)
+        {
             router.gate.queue.push_typed(key);
         }
         opening.complaint = opening
@@ -476,7 +481,7 @@ impl Router {
             Input::Control(control::Press(token, gesture)) => {
                 self.route_control(ws, &token.0, gesture)
             }
-            Input::Command(line) => self.route(ws, Some(Intent::command(view, line))),
+            Input::Command(line) => self.run_built_in(ws, view, &line),
             Input::Tool { tool, line } => self.run_row(ws, view, &tool, &line),
             Input::Edit(edit) => {
                 let intent = self.interpret_edit(ws, edit)?;
@@ -487,6 +492,16 @@ impl Router {
             self.keys().note_step(ws, &step);
         }
         result
+    }
+
+    /// Runs a built-in command line, or first asks for an argument that it cannot do without.
+    fn run_built_in(&mut self, ws: &mut Workspace, view: ViewId, line: &str) -> Result {
+        let row = self.bindings.table(ws).incomplete(line);
+        let Some(prompt) = row.and_then(|row| ArgumentPrompt::of(ws, row)) else {
+            return self.route(ws, Some(Intent::command(view, line)));
+        };
+        self.overlays.dialogs.ask_for_argument(ws, prompt);
+        Ok(())
     }
 
     /// Runs a tool's command line, or first asks for the argument that its row declares.

@@ -9,6 +9,8 @@ import { readOrphans, Spool } from "./spool";
 
 let job: Int32Array = new Int32Array(JOB.count);
 let runner: Runner | undefined;
+/** One for all the sessions that the page shows, or the reason why there is none. */
+let spool: Spool | string | undefined;
 /** The messages that arrived before the runner was ready. */
 const early: ToWorker[] = [];
 
@@ -50,8 +52,11 @@ function fail(error: unknown): void {
 
 async function start(message: ToWorker & { type: "start" }): Promise<void> {
   const { start, spool: names } = message;
+  runner = undefined;
   const module = await loading;
-  const spool = await Spool.open(names.own).catch(describe);
+  // The earlier page is long gone when this one switches sessions.
+  if (spool !== undefined) names.previous = null;
+  spool ??= await Spool.open(names.own).catch(describe);
   if (typeof spool !== "string" && names.recovers) {
     try {
       for (const [orphan, bytes] of await readOrphans(names)) module.handle({ orphan }, bytes);

@@ -133,7 +133,8 @@ impl Gate {
         let is_announced = self.is_announced(ws.now);
         // Exit waits behind other input, unless it is repeated.
         let is_repeated = self.queue.typed().next_back().map(|last| *last == input);
-        let is_urgent = is_repeated.unwrap_or(is_announced || !ws.session.is_attached());
+        let has_nothing_to_warn_of = !ws.session.is_attached() && !ws.neighbours.are_expected;
+        let is_urgent = is_repeated.unwrap_or(is_announced || has_nothing_to_warn_of);
         let is_stoppable = is_announced
             && manner == Manner::Computing
             && !self.is_escape_ahead(ws, bindings, &input);

@@ -13,17 +13,17 @@ mod query;
 mod setting_list;
 mod sources;
 mod stem;
+mod switching;
 mod terms;
 mod unlisted;
 mod waiting;
 
 use apex_commands::exec::{self, Invocation, Kind, UiCommand, kind_of};
-use apex_config::settings::PER_PROJECT;
 use apex_replica::ids::{AttachmentId, Millis, RequestId, ViewId};
 use apex_replica::model::entry::BufferKind;
 use apex_replica::protocol::overlay::{self, Choice, Event, Location, Update};
-use apex_replica::protocol::projects::{ChosenSession, SessionQuery, SessionUsage};
-use apex_replica::protocol::request::{DaemonRequest, TypedDaemonRequest};
+use apex_replica::protocol::projects::ChosenSession;
+use apex_replica::protocol::request::TypedDaemonRequest;
 use apex_replica::replica::viewer::READ_ONLY;
 use apex_replica::replica::windows::tags;
 
@@ -222,65 +222,6 @@ impl Dialogs {
     pub(crate) fn selected_theme(&self) -> Option<&str> {
         let Dialog { picker, owner, .. } = self.open.as_ref()?;
         matches!(owner, Owner::Themes).then(|| picker.list.selected_label())?
-    }
-
-    /// Runs `Sessions`: switches to the named session, or lets the user pick one.
-    pub(crate) fn show_sessions(&mut self, ws: &mut Workspace, name: &str) {
-        let request = ws.session.ask(DaemonRequest::ListSessions);
-        let mut options = options("Projects (or type a folder's path)", name);
-        options.directory = ws.project().unwrap_or("/").into();
-        let mut picker = Picker::new(options, Shape::List, ws.now);
-        if !ws.session.is_watcher {
-            picker.unlisted = Unlisted::Project;
-        }
-        self.replace(ws, picker, Owner::Sessions(request, name.into()));
-    }
-
-    /// Asks for the session of a folder, unless the user keeps all projects in one.
-    pub(crate) fn open_folder(&mut self, ws: &mut Workspace, folder: &str) -> Option<Intent> {
-        let per_project = ws.state().meta().settings.get(PER_PROJECT);
-        if per_project.is_some_and(|value| !tools::is_switched_on(value)) {
-            return windows::enter_folder(ws, folder);
-        }
-
-        let asked = ws
-            .session
-            .ask_typed(DaemonRequest::choose_session(SessionQuery {
-                path: None,
-                directory: folder.into(),
-                usage: SessionUsage::OpenFolder,
-            }));
-        // The next keys are meant for that session.
-        ws.session.checked.insert(asked.id);
-        ws.session.awaited = Some(asked.id);
-        self.opening_folder = Some((asked, folder.into()));
-        None
-    }
-
-    /// Goes to the session of a folder, if this is the answer about it.
-    pub(crate) fn on_chosen(
-        &mut self,
-        ws: &mut Workspace,
-        id: RequestId,
-        answer: &Reply,
-    ) -> Option<Intent> {
-        let (asked, folder) = self.opening_folder.take_if(|(asked, _)| asked.id == id)?;
-        let chosen = asked.codec.decode(answer.as_ref().ok()?).ok()?;
-        if chosen.label == ws.state().meta().label {
-            return windows::enter_folder(ws, &folder);
-        }
-        self.switch_to(ws, &chosen.label);
-        None
-    }
-
-    fn switch_to(&mut self, ws: &mut Workspace, name: &str) {
-        if name != ws.state().meta().label {
-            self.switch = Some(Switch {
-                label: name.into(),
-                keys: Vec::new(),
-            });
-            ws.leave("");
-        }
     }
 
     /// Asks for a file name if a command would save a buffer without one. Returns whether it has.

@@ -320,7 +320,7 @@ impl Startup {
                 || self.home.is_some()
                 || is_opening
                 || is_inheriting
-                || self.opening.has_neighbours && ws.neighbours.is_awaited()
+                || ws.neighbours.is_awaited()
                 || self.awaits_project(ws));
         if is_working || self.deadline.is_none() {
             self.deadline = Some(ws.now.after(STALL_MS));

@@ -101,6 +101,29 @@ fn the_first_keys_wait_for_the_unsaved_buffers_of_other_projects() {
 }
 
 #[test]
+fn quitting_during_a_switch_warns_of_the_project_that_was_left() {
+    let mut world = split();
+    let switch = Switch {
+        label: "main".into(),
+        origin: "u-123456".into(),
+        keys: Vec::new(),
+    };
+    let opening = Opening {
+        switch: Some(switch),
+        ..Opening::default()
+    };
+    let size = world.uis[0].app.ws.geometry.size;
+    world.add_ui_with(opening, size, Takeover::Transfer);
+    assert!(!world.uis[1].app.ws.session.is_attached());
+    world.input(1, Input::command("Exit"));
+
+    // The daemon has yet to notice that this UI has left.
+    report_unsaved(&mut world, "/u/c", true);
+    assert_eq!(world.uis[1].left, None);
+    assert!(world.status(1).ends_with(": u/c"), "{}", world.status(1));
+}
+
+#[test]
 fn keys_typed_before_the_project_is_known_reach_its_restored_pane() {
     let mut world = split();
     start(&mut world, "/t/sub", false);

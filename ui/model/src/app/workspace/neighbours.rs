@@ -11,6 +11,11 @@ use super::session::{Asked, Session};
 
 #[derive(Debug, Default)]
 pub(crate) struct Neighbours {
+    /// Whether other sessions are known to exist. The first keys then wait for the list of their
+    /// unsaved buffers, because one of those keys may quit.
+    pub(crate) are_expected: bool,
+    /// The session from which the user has switched. The daemon may still count this UI there.
+    origin: Option<String>,
     subscription: Option<Asked<Vec<UnsavedElsewhere>>>,
     /// Whether the subscription has yet to be answered.
     is_awaited: bool,
@@ -20,6 +25,14 @@ pub(crate) struct Neighbours {
 }
 
 impl Neighbours {
+    pub(crate) fn new(are_known: bool, origin: Option<String>) -> Self {
+        Self {
+            are_expected: are_known || origin.is_some(),
+            origin,
+            ..Self::default()
+        }
+    }
+
     /// Takes its share of an event.
     pub(crate) fn receive(&mut self, session: &mut Session, event: &ClientEvent) {
         match event {
@@ -48,7 +61,7 @@ impl Neighbours {
     }
 
     pub(crate) const fn is_awaited(&self) -> bool {
-        self.is_awaited
+        self.are_expected && self.is_awaited
     }
 
     /// Returns a warning, the first time that it is asked about a file that is unsaved elsewhere.
@@ -60,12 +73,12 @@ impl Neighbours {
         is_new.then(|| format!("{file} has unsaved changes in the session {}", other.label))
     }
 
-    /// Returns the projects that have unsaved buffers and no UI to show them. A session that the
-    /// user has named stands for itself.
+    /// Returns the projects that have unsaved buffers and may have no UI to show them. A session
+    /// that the user has named stands for itself.
     pub(crate) fn unattended(&self) -> impl Iterator<Item = &UnsavedElsewhere> {
         self.all.iter().filter(|other| {
             let is_project = other.project.is_some() || other.label == MAIN_SESSION;
-            is_project && !other.has_ui
+            is_project && (!other.has_ui || self.origin.as_ref() == Some(&other.label))
         })
     }
 }
