@@ -95,7 +95,7 @@ pub struct Server {
     pub questions: RefCell<Vec<Rc<Question>>>,
     pub forwarded: RefCell<Vec<Forwarded>>,
     pub running_command: RefCell<Weak<RunningCommand>>,
-    /// Notified after every event of the process.
+    /// Notified after every event of the process, and after a pulled report.
     pub changed: Signal,
     /// When something last happened that can change its diagnostics.
     pub touched_at: Cell<Instant>,
@@ -455,6 +455,8 @@ impl Server {
                 Some(version),
                 &all.unwrap_or_default(),
             );
+            // Those who wait for a report have seen the reply's event before it was stored.
+            self.changed.notify();
         }
         Ok(true)
     }
