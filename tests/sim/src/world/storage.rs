@@ -52,6 +52,8 @@ pub(super) struct Storage {
     /// When the next run of the daemon begins, while there is none.
     pub(super) restart_us: Option<u64>,
     run_count: u64,
+    /// Whether any checkpoint has been finished. A disk that fails from the start prevents that.
+    has_checkpoint: bool,
 }
 
 impl Storage {
@@ -72,6 +74,7 @@ impl Storage {
             left_count: 0,
             restart_us: None,
             run_count: 0,
+            has_checkpoint: false,
         }
     }
 
@@ -87,8 +90,7 @@ impl Storage {
 
     /// Returns whether anything outlives the daemon: before that there is no session yet.
     pub(super) fn is_begun(&self) -> bool {
-        let found = self.salvage();
-        found.prefix.is_some() || !found.damage.is_empty()
+        self.has_checkpoint || self.salvage().prefix.is_some()
     }
 
     /// The daemon ends, with the power or without: in the middle of a write, or of a checkpoint.
@@ -208,6 +210,7 @@ impl Storage {
             && let Some((number, checkpoint)) = self.unmade.take()
         {
             write_checkpoint(&mut self.folder, number, &checkpoint)?;
+            self.has_checkpoint = true;
             if let Some(writer) = &mut self.writer {
                 writer.note_checkpoint(number);
                 writer.write()?;
