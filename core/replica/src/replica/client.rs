@@ -654,6 +654,11 @@ impl Client {
                 let is_requested = self.leases.state(node, shard) == LeaseState::Requested;
                 (is_requested && self.release(shard, out)).then_some(shard)
             }
+            // The holder has taken the session over meanwhile. Whatever still waits must ask again.
+            MetaOp::LeaseRefuse { by, .. } if by == node.attachment => {
+                self.requests.forget();
+                None
+            }
             // A node can lead again while its release is still on its way, for example after a
             // snapshot. The grant that follows the release then overtakes it as a reclaim does.
             MetaOp::LeaseGrant {
