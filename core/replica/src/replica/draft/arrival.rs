@@ -61,9 +61,11 @@ impl Tally {
         let own = draft.steps.iter().filter(|it| it.stage.is_owed());
         let mut firsts: Vec<GroupId> = own.map(|it| it.joining.group).collect();
         firsts.dedup();
-        if firsts.contains(&NO_GROUP) || shown.undo_standing(*firsts.first()?) == Standing::Apart {
+        let has_undo = firsts.contains(&NO_GROUP);
+        if !is_undoable(shown, *firsts.first()?) || has_undo && !undoes_only_itself(draft, shown) {
             return None;
         }
+        firsts.retain(|group| *group != NO_GROUP);
         firsts.order();
         firsts.dedup_by_key(|it| author_of(*it));
         let mut groups = Vec::new();
@@ -118,6 +120,20 @@ impl Evidence {
 /// Returns whether a buffer's history has a group, even if it was undone.
 pub(in crate::replica) fn has_group(buffer: &Buffer, group: GroupId) -> bool {
     [buffer.undo_standing(group), buffer.redo_standing(group)] != [Standing::Apart; 2]
+}
+
+fn is_undoable(buffer: &Buffer, group: GroupId) -> bool {
+    group != NO_GROUP && buffer.undo_standing(group) != Standing::Apart
+}
+
+/// Returns whether a draft's Undo steps and the steps that they have taken out of the history
+/// cancel out. The history then still accounts for the draft's growth.
+fn undoes_only_itself(draft: &Draft, shown: &Buffer) -> bool {
+    let own = Vec::from_iter(draft.steps.iter().filter(|step| step.stage.is_owed()));
+    let runs = own.chunk_by(|a, b| a.joining.group == b.joining.group);
+    let outside = runs.filter(|run| !is_undoable(shown, run[0].joining.group));
+    let growths = outside.flatten().map(|step| growth(&step.splices));
+    growths.sum::<i64>() == 0
 }
 
 const fn author_of(group: GroupId) -> AttachmentId {
