@@ -1,4 +1,4 @@
-//! What happens in one project does not show in another.
+//! Work in one project does not show in another.
 
 use std::fs;
 

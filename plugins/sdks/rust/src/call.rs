@@ -9,6 +9,9 @@ use crate::{
     files, input, session, tasks,
 };
 
+/// The result of `files::kind` for a directory.
+const DIRECTORY: u32 = 2;
+
 thread_local! {
     /// The body and its version at the start of each unfinished command.
     static STARTS: RefCell<BTreeMap<u64, (BufferId, u64)>> =
@@ -87,7 +90,11 @@ impl Call {
 
         let lines = found.and_then(|mut all| all.remove("project.folders"));
         let lines = lines.unwrap_or_default();
-        Vec::from_iter(lines.lines().filter_map(|folder| files::root(folder).ok()))
+        // The root of a folder that was deleted would be that of its parent.
+        let existing = lines
+            .lines()
+            .filter(|folder| files::kind(folder) == Ok(DIRECTORY));
+        Vec::from_iter(existing.filter_map(|folder| files::root(folder).ok()))
     }
 
     /// Returns whether a UI ran the command. Scripts cannot show overlays.

@@ -164,6 +164,9 @@ fn an_added_folder_is_listed_searched_and_replaced_in() {
         let path = editor.home.files().join(project).join("src/a");
         wait_end(&mut Peer::follow(&editor.home), &path, "new\n");
     }
+
+    fs::remove_dir_all(editor.home.files().join("api")).unwrap();
+    assert_eq!(run(&editor, "Files"), "src/a\n");
 }
 
 #[test]
