@@ -171,7 +171,8 @@ fn a_save_that_no_snapshot_has_is_part_of_a_commands_previous_state() {
     shell.term.send("go");
 
     let patience = Patience::new();
-    while sh(&home, "cat keep") != "keep\n" {
+    // git deletes the file before it writes the new one.
+    while sh(&home, "cat keep 2>&1 || true") != "keep\n" {
         patience.check(|| "the file is not reset".into());
     }
     let row = shell.wait_row(0);

@@ -60,8 +60,16 @@ fn export(home: &Home) -> String {
     String::from_utf8_lossy(&fs::read(path).unwrap()).into()
 }
 
+/// Closes every window of a file. A comparison has one too, which may be listed first.
 fn close(home: &Home, suffix: &str) {
-    home.ok(&["window", "-w", &home.window_id(suffix), "exec", "Delete"]);
+    let is_open = || {
+        let listed = home.ok(&["window", "ls"]);
+        listed.lines().any(|row| row.ends_with(suffix))
+    };
+    assert!(is_open(), "{suffix}");
+    while is_open() {
+        home.ok(&["window", "-w", &home.window_id(suffix), "exec", "Delete"]);
+    }
 }
 
 /// The history compresses its versions, so a search of its file would find none.

@@ -29,7 +29,7 @@ fn home_with(part: &str) -> Home {
 /// Uses the mark `b`, the macro `q`, the register `a` and both histories.
 fn check_vim_memory(home: &Home) {
     let mut peer = Peer::follow(home);
-    let mut ui = Pty::apex(home, &["--keys", "vim"]);
+    let mut ui = Pty::apex_of(home, &["--keys", "vim"], |command| command.cwd("/"));
     ui.wait_for("NORMAL");
     ui.keys(":b list.txt\r");
     ui.wait_for("figs!");
