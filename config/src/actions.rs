@@ -2,7 +2,7 @@
 //! what a user can do, and the words for its windows.
 
 use apex_replica::model::meta::Meta;
-use apex_replica::model::records::{TOOL_ACTIONS, TOOL_TITLES};
+use apex_replica::model::records::{TOOL_CARD, TOOL_TITLES};
 use apex_replica::model::reserved::is_reserved;
 use apex_replica::settings::roles;
 use toml::{Table, Value};
@@ -299,34 +299,39 @@ fn line(value: &Value, len_max: usize) -> Option<&str> {
     (text.len() <= len_max && !text.contains(char::is_control)).then_some(text)
 }
 
-/// Returns the records for a valid manifest.
+/// Returns the titles in a valid manifest.
 #[must_use]
-pub fn records(tool: &str, manifest: &Table) -> Vec<(String, String)> {
+pub fn titles_of(manifest: &Table) -> Vec<(&str, &str)> {
     let titles = manifest.get("titles").and_then(Value::as_table);
-    let titles = titles.and_then(|titles| parse_titles(titles).ok());
-    let mut records = Vec::from_iter(titles.map(|titles| TOOL_TITLES.at(tool).entry(titles)));
-    if let Some(rows) = manifest.get("actions") {
-        let table = Table::from_iter([("actions".into(), rows.clone())]);
-        records.push(TOOL_ACTIONS.at(tool).entry(&table.to_string()));
-    }
-    records
+    titles
+        .and_then(|titles| parse_titles(titles).ok())
+        .unwrap_or_default()
+}
+
+/// Returns the rows of a valid manifest, as a tool's card has them.
+#[must_use]
+pub fn rows_of(manifest: &Table) -> Option<String> {
+    let rows = manifest.get("actions")?.clone();
+    Some(Table::from_iter([("actions".into(), rows)]).to_string())
 }
 
 /// Returns whether a tool has rows of its own.
 #[must_use]
 pub fn has_rows(meta: &Meta, tool: &str) -> bool {
-    TOOL_ACTIONS.at(tool).get(meta).is_some()
+    TOOL_CARD
+        .at(tool)
+        .get(meta)
+        .is_some_and(|card| card.actions.is_some())
 }
 
 /// Returns each tool's published rows.
 pub fn published(meta: &Meta) -> impl Iterator<Item = (&str, Row)> {
-    TOOL_ACTIONS.members(meta).flat_map(|(tool, record)| {
-        let mut record: Table = record.parse().unwrap_or_default();
+    TOOL_CARD.members(meta).flat_map(|(tool, card)| {
+        let mut record: Table = card.actions.unwrap_or_default().parse().unwrap_or_default();
         let rows = match record.remove("actions") {
             Some(Value::Array(rows)) => rows,
             _ => Vec::new(),
         };
-        // A newer daemon may publish rows that this UI cannot read.
         rows.into_iter()
             .filter_map(move |row| Some((tool, parse_row(&row).ok()?)))
     })
@@ -348,6 +353,8 @@ pub fn title<'a>(meta: &'a Meta, name: &str, owner: Option<&str>) -> Option<&'a 
 
 #[cfg(test)]
 mod tests {
+    use apex_replica::model::card::ToolCard;
+
     use super::*;
 
     fn parse_one(fields: &str) -> Result<Vec<Row>, String> {
@@ -361,8 +368,13 @@ mod tests {
                         label = 'Go'\nmenu = 'X Space | G'\nwhen = 'file|panel status:on'\n\
                         in = 'help row'\nicon = 'go-1'";
         let mut meta = Meta::default();
-        meta.settings
-            .extend(records("t", &manifest.parse().unwrap()));
+        let manifest = manifest.parse().unwrap();
+        let rows = rows_of(&manifest);
+        meta.settings.extend([TOOL_CARD.at("t").entry(ToolCard {
+            titles: titles_of(&manifest),
+            actions: rows.as_deref(),
+            ..ToolCard::default()
+        })]);
         let expected = Row {
             run: "Go far".into(),
             label: "Go".into(),

@@ -7,13 +7,15 @@
 use std::sync::LazyLock;
 
 use apex_replica::model::bundled_tools::{self, BundledTool};
+use apex_replica::model::card::{CommandEffect, Declaration, Declarations};
 use apex_replica::model::meta::Meta;
+use apex_replica::model::records::TOOL_CARD;
 use apex_replica::model::tool::ToolRole;
 use apex_replica::settings::roles;
 use toml::Table;
 
 use crate::actions::{self, Row};
-use crate::commands::{self, Declaration, Declarations, Effect};
+use crate::commands;
 use crate::presets::ROLE_KEYS;
 
 /// In the order of [`bundled_tools::TOOLS`].
@@ -58,9 +60,13 @@ pub fn manifests() -> impl Iterator<Item = (&'static BundledTool, Table)> {
 /// Returns the effect of a tool's command. A role's command has its usual effect by default, and a
 /// tool that declares no commands may stand in for a bundled one.
 #[must_use]
-pub fn effect(meta: &Meta, tool: &str, name: &str) -> Option<Effect> {
-    let table = commands::published(meta, tool);
-    if let Some(declaration) = table.as_ref().and_then(|table| table.get(name)) {
+pub fn effect(meta: &Meta, tool: &str, name: &str) -> Option<CommandEffect> {
+    let own = TOOL_CARD
+        .at(tool)
+        .get(meta)
+        .unwrap_or_default()
+        .declarations;
+    if let Some(declaration) = own.get(name) {
         return declaration.effect;
     }
 
@@ -68,10 +74,10 @@ pub fn effect(meta: &Meta, tool: &str, name: &str) -> Option<Effect> {
     let usual = bundled.commands[name].effect;
     if ToolRole::of_command(name).is_some_and(|role| roles::provides(meta, tool, role)) {
         // A menu would swallow the next key, so a tool has to ask for that.
-        return usual.filter(|effect| *effect != Effect::Menu);
+        return usual.filter(|effect| *effect != CommandEffect::Menu);
     }
     let is_namesake = bundled.tool.has_common_name && meta.offers(tool, name);
-    usual.filter(|_| table.is_none() && !is_namesake)
+    usual.filter(|_| own.is_empty() && !is_namesake)
 }
 
 /// Returns the first command with such a declaration.
@@ -104,6 +110,7 @@ pub fn keys() -> impl Iterator<Item = (&'static str, &'static str)> {
 #[cfg(test)]
 mod tests {
     use apex_replica::ids::AttachmentId;
+    use apex_replica::model::card::ToolCard;
     use apex_replica::model::entry::AttachmentKind;
     use apex_replica::model::meta::Attachment;
     use apex_replica::model::records::COMMAND;
@@ -133,13 +140,16 @@ mod tests {
             name: "t".into(),
         };
         meta.attachments.insert(AttachmentId::new(1), tool);
-        let manifest = "commands.tidy.effect = 'menu'".parse().unwrap();
-        meta.settings.extend(commands::record("t", &manifest));
+        let card = ToolCard {
+            declarations: commands::parse(&"tidy.effect = 'menu'".parse().unwrap()).unwrap(),
+            ..ToolCard::default()
+        };
+        meta.settings.extend([TOOL_CARD.at("t").entry(card)]);
 
-        assert_eq!(effect(&meta, "t", "tidy"), Some(Effect::Menu));
+        assert_eq!(effect(&meta, "t", "tidy"), Some(CommandEffect::Menu));
         assert_eq!(effect(&meta, "t", "Git"), None);
-        assert_eq!(effect(&meta, "git", "Git"), Some(Effect::Menu));
-        assert_eq!(effect(&meta, "test", "Test"), Some(Effect::Menu));
+        assert_eq!(effect(&meta, "git", "Git"), Some(CommandEffect::Menu));
+        assert_eq!(effect(&meta, "test", "Test"), Some(CommandEffect::Menu));
 
         meta.settings
             .extend([COMMAND.at("Test").entry(("mine", ""))]);

@@ -26,9 +26,9 @@ pub const RESERVED: &[&str] = &[
 /// The Ctrl, Alt and F keys that start a default binding, in byte order. They take precedence over
 /// the keys in a tool's manifest.
 pub const SHORTCUTS: &str = "\
-    Alt-! Alt-$ Alt-' Alt-+ Alt-, Alt-- Alt-. Alt-0 Alt-1 Alt-2 Alt-3 Alt-; Alt-< Alt-> Alt-A \
-    Alt-B Alt-Backspace Alt-C Alt-D Alt-Delete Alt-Down Alt-E Alt-Enter Alt-F Alt-G Alt-H Alt-I \
-    Alt-K Alt-L Alt-Left Alt-M Alt-N Alt-O Alt-P Alt-Right Alt-S Alt-Shift-D Alt-Shift-Down \
+    Alt-! Alt-$ Alt-' Alt-* Alt-+ Alt-, Alt-- Alt-. Alt-0 Alt-1 Alt-2 Alt-3 Alt-; Alt-< Alt-> \
+    Alt-A Alt-B Alt-Backspace Alt-C Alt-D Alt-Delete Alt-Down Alt-E Alt-Enter Alt-F Alt-G Alt-H \
+    Alt-I Alt-K Alt-L Alt-Left Alt-M Alt-N Alt-O Alt-P Alt-Right Alt-S Alt-Shift-D Alt-Shift-Down \
     Alt-Shift-E Alt-Shift-G Alt-Shift-H Alt-Shift-I Alt-Shift-L Alt-Shift-Left Alt-Shift-N \
     Alt-Shift-R Alt-Shift-Right Alt-Shift-Up Alt-Shift-Y Alt-T Alt-Tab Alt-Up Alt-W Alt-X Alt-Y \
     Alt-Z Alt-` Alt-{ Alt-} Ctrl-/ Ctrl-A Ctrl-Alt-Down Ctrl-Alt-Shift-Down Ctrl-Alt-Shift-Left \

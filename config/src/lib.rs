@@ -17,11 +17,11 @@ pub mod commands;
 
 pub mod bundled;
 
-pub mod fallbacks;
-
 pub mod statements;
 
 pub mod servers;
+
+pub mod conventions;
 
 pub mod history;
 

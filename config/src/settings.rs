@@ -6,11 +6,12 @@ use apex_replica::model::records::{self, Owner, Scope};
 pub use apex_replica::model::switch::truth;
 use apex_replica::model::tool::ToolRole;
 use apex_replica::replica::private::PATTERNS_SETTING;
+use apex_replica::settings::conventions::ConventionKey;
 use apex_replica::settings::indent::{self, Indent};
 use apex_replica::settings::language::{self, Languages, Property};
 
 use crate::spelling::nearest;
-use crate::{history, servers};
+use crate::{conventions, history, servers};
 
 /// The key of the setting that names the theme. Only a UI knows which themes exist.
 pub const THEME: &str = "theme";
@@ -262,6 +263,12 @@ pub const SETTINGS: &[Setting] = &[
         .switch()
         .in_acme("off")
         .read_by_tools(),
+    Setting::new("code-lenses", "on")
+        .per(Reach::Buffer)
+        .help("`off` hides the buttons of language servers and of tests, as the acme preset does.")
+        .switch()
+        .in_acme("off")
+        .read_by_tools(),
     Setting::new("highlight-symbol", "on")
         .per(Reach::Buffer)
         .help("`off` does not mark the uses of the symbol at the cursor, as in the acme preset.")
@@ -388,6 +395,9 @@ pub fn warning(key: &str) -> Option<String> {
     if let Some((name, key)) = language::split_key(key) {
         return language_warning(name, key);
     }
+    if let Some(key) = ConventionKey::parse(key) {
+        return conventions::field(key.topic, key.field).err();
+    }
     if servers::is_key(key) {
         return Some(format!(
             "{key} has no effect here; use tools/{}.toml",
@@ -463,6 +473,10 @@ pub fn rulers(value: &str) -> impl Iterator<Item = Result<u16, &str>> {
 /// Returns a warning if `value` is not one of a setting's values.
 #[must_use]
 pub fn value_warning(key: &str, value: &str) -> Option<String> {
+    if let Some(key) = ConventionKey::parse(key) {
+        return key.topic.field(key.field)?.mistake(value);
+    }
+
     let setting = find(language::split_key(key).map_or(key, |(_, key)| key))?;
     if setting.choices.is_empty() {
         return (setting.check)(value);

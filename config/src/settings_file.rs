@@ -3,13 +3,14 @@
 use std::collections::BTreeMap;
 
 use apex_replica::replica::private::PATTERNS_SETTING;
+use apex_replica::settings::conventions::ConventionKey;
 use apex_replica::settings::language::{self, Property};
 use toml::Value;
 
 use crate::history::SECRET_PATTERNS;
-use crate::servers;
 use crate::settings::{self, SETTINGS};
 use crate::statements::{self, Statement};
+use crate::{conventions, servers};
 
 /// The file's name in the configuration directory.
 pub const NAME: &str = "settings.toml";
@@ -161,6 +162,7 @@ fn text_of(key: &str, value: Value) -> Option<String> {
         Value::Integer(number) => Some(number.to_string()),
         Value::Float(number) => Some(number.to_string()),
         Value::Boolean(truth) => Some(truth.to_string()),
+        Value::Array(_) if ConventionKey::parse(key).is_some() => conventions::text_of(&value),
         Value::Array(items) if [PATTERNS_SETTING, SECRET_PATTERNS].contains(&key) => {
             let patterns: Option<Vec<&str>> = items.iter().map(Value::as_str).collect();
             Some(patterns?.join(":"))
@@ -289,6 +291,24 @@ mod tests {
     }
 
     #[test]
+    fn conventions_are_checked_and_no_project_can_set_one() {
+        let text = "[builder.a]\nfiles = ['a b', 'c']\ncomand = 'x'\n\
+                    [errors.a]\npositions = '{line}'";
+        let file = SettingsFile::parse(text);
+        assert_eq!(file.values["builder.a.files"], "a b\nc");
+        let mistakes = file.mistakes();
+        assert_eq!(mistakes.len(), 2, "{mistakes:?}");
+        assert!(mistakes[0].ends_with("did you mean command?"));
+        assert!(mistakes[1].starts_with("line 5: invalid positions"));
+
+        assert!(
+            SettingsFile::parse_for_project(text, true)
+                .values
+                .is_empty()
+        );
+    }
+
+    #[test]
     fn a_language_has_properties_and_the_settings_of_buffers() {
         let file = SettingsFile::parse(
             "[language.Python]\nextensions = ['a', 'b']\nrulers = [79]\ntheme = 'dark'\n\
@@ -318,8 +338,9 @@ mod tests {
         };
         let always = "indent indent.unit language.c.files reflow.width tab wrap wrap-indent";
         assert_eq!(keys(false), always);
-        let trusted = "build.command completion.auto continue highlight-symbol hover indent \
-            indent.unit inlay-hints language.c.comment language.c.files language.c.formatter \
+        let trusted = "build.command code-lenses completion.auto continue highlight-symbol \
+            hover indent indent.unit inlay-hints language.c.comment language.c.files \
+            language.c.formatter \
             line-numbers pairs paste.indent reflow.width role.agent role.code role.debug \
             role.files role.format role.highlight role.search role.tests role.tree \
             role.version-control rulers tab whitespace wrap wrap-indent";

@@ -1,14 +1,16 @@
-//! Lists the example scripts, which are the built-in catalogue, and reads the versions in `wit/`.
+//! Lists the scripts and packages of the built-in catalogue, and reads the versions in `wit/`.
 
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 use std::{env, fs};
 
 const EXAMPLES: &str = "../../plugins/script/examples";
+const PACKAGES: &str = "../../plugins/catalogue";
 const WIT: &str = "../../wit";
 
 fn main() -> io::Result<()> {
-    write("examples.rs", &examples()?)?;
+    write("examples.rs", &embedded(EXAMPLES, &["js", "test"])?)?;
+    write("packages.rs", &embedded(PACKAGES, &["toml", "json"])?)?;
 
     let texts = files(WIT, &["wit"])?.into_iter().map(fs::read_to_string);
     let wit = texts.collect::<io::Result<String>>()?;
@@ -20,9 +22,10 @@ fn main() -> io::Result<()> {
     write("additions.rs", &format!("&{:?}", additions(&wit)))
 }
 
-fn examples() -> io::Result<String> {
+/// Returns the code for a list of files, each with its place in the user's plugin directory.
+fn embedded(directory: &str, extensions: &[&str]) -> io::Result<String> {
     let mut rows = String::new();
-    for path in files(EXAMPLES, &["js", "test"])? {
+    for path in files(directory, extensions)? {
         let name = Path::new("examples").join(path.file_name().unwrap_or_default());
         let source = format!("concat!(env!(\"CARGO_MANIFEST_DIR\"), \"/\", {path:?})");
         rows += &format!("({name:?}, include_str!({source})),\n");

@@ -260,8 +260,15 @@ fn an_unknown_bench_is_told_with_those_that_are() {
                  selections, highlight, colours, lsp, terminals, tools, entries, beside, \
                  languages, journal, history, timeline, take-back, closing, followers, attach, \
                  open, files, global, reload, link, find, diff, compare, status, tree, idle, \
-                 memory, large, scripts, filter, running, recovery, projects, session";
+                 memory, packages, large, scripts, filter, running, recovery, projects, session";
     assert!(error.ends_with(known), "{error}");
+}
+
+#[test]
+fn the_packages_bench_starts_with_and_without_packages() {
+    // The first two have no grammar, so nothing is downloaded.
+    let table = apex_tests::bench::packages::run_start(1, 2).unwrap();
+    assert!(table.to_string().contains("2 packages"), "{table}");
 }
 
 #[test]

@@ -197,6 +197,7 @@ fn a_module_uses_only_modules_above_it() {
         ("host/tools/src", "lib.rs"),
         ("host/sys/src", "lib.rs"),
         ("host/wasi/src", "lib.rs"),
+        ("plugins/lexer/src", "lib.rs"),
         ("ui/client/src", "lib.rs"),
         ("ui/gateway/src", "main.rs"),
         ("ui/model/src", "lib.rs"),

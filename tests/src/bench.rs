@@ -83,6 +83,8 @@ pub mod idle;
 
 pub mod memory;
 
+pub mod packages;
+
 pub mod large;
 
 pub mod changes;
@@ -109,7 +111,7 @@ pub use apex_core_bench::{edit, stats, table, trace};
 pub use self::error::BenchError;
 
 /// The benches, in the order in which they run.
-pub const NAMES: [&str; 45] = [
+pub const NAMES: [&str; 46] = [
     "edit",
     "scale",
     "snapshot",
@@ -148,6 +150,7 @@ pub const NAMES: [&str; 45] = [
     "tree",
     "idle",
     "memory",
+    "packages",
     "large",
     "scripts",
     "filter",
@@ -209,6 +212,10 @@ pub fn run(name: &str, out: &mut impl Write) -> Result<(), BenchError> {
         })?,
         "highlight" => highlight::run(&[1, 10], 3, 10)?,
         "colours" => colours::run_jumps(3, 100_000)?,
+        "packages" => {
+            show(packages::run_grammars(9)?);
+            packages::run_start(15, usize::MAX)?
+        }
         "lsp" => lsp::run(3, 21, 200)?,
         "entries" => entries::run(5, 8192)?,
         "beside" => beside::run(5, 200)?,

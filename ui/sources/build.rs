@@ -1,4 +1,4 @@
-//! Lists the files from which the bundled tools and language packages are built.
+//! Lists the files from which the bundled tools and grammars are built.
 
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
@@ -12,11 +12,13 @@ const PATHS: &[&str] = &[
     "plugins/Cargo.lock",
     "plugins/Cargo.toml",
     "plugins/agent",
+    "plugins/catalogue",
     "plugins/debug",
     "plugins/find",
     "plugins/fmt",
     "plugins/formatting",
     "plugins/git",
+    "plugins/lexer",
     "plugins/lsp",
     "plugins/runners",
     "plugins/script",

@@ -70,7 +70,12 @@ mypy)
 mypy-sdk)
   bindings=$folder/python-bindings
   rm -rf "$bindings"
-  "$folder/bin/componentize-py" --quiet --wit-path "$here/../../wit" --world full-tool \
+  # These are the options of the template's Makefile.
+  version=$(sed -n 's/^package apex:tool@\(.*\);/\1/p' "$here/../../wit/worlds.wit")
+  "$folder/bin/componentize-py" --quiet --wit-path "$here/../../wit" \
+    --wit-path world.wit --world apex:python/tool \
+    --import-interface-name "apex:tool/types@$version=types" \
+    --import-interface-name "apex:tool/streams@$version=streams" \
     bindings "$bindings"
   # A cache would remember that a module is missing after the interface has gained it. The code
   # runs on the Python that componentize-py includes.

@@ -40,8 +40,11 @@ const BUILDS: [&str; 6] = [
     "toolchains/build",
     "web-build",
 ];
-/// Has a directory `PACKAGE-HASH` for each product, by which cargo knows that it is up to date.
-const FINGERPRINTS: &str = ".fingerprint";
+const PROFILE_DEPTH_MAX: usize = 2;
+/// The part of a profile's directory that has each product in `PACKAGE/HASH`.
+const PACKAGES: &str = "build";
+/// The part of a product by which cargo knows that it is up to date.
+const FINGERPRINT: &str = "fingerprint";
 
 #[derive(Debug)]
 pub(crate) struct Cache {
@@ -134,22 +137,19 @@ impl Cache {
         Ok(())
     }
 
-    /// Returns the third-party products under a target directory, as `PROFILE/PACKAGE-HASH`.
+    /// Returns the directories of the third-party products, relative to a target directory.
     fn products(&self, target: &Path) -> Result<BTreeSet<PathBuf>, FileError> {
+        let mut packages = Vec::new();
+        for build in BUILDS {
+            packages.extend(packages_under(&target.join(build), PROFILE_DEPTH_MAX)?);
+        }
+        packages.retain(|package| !self.own_packages.contains(name_of(package)));
+
         let mut products = BTreeSet::new();
-        let mut pending = Vec::from(BUILDS.map(|build| (PathBuf::from(build), 0)));
-        while let Some((directory, depth)) = pending.pop() {
-            let path = target.join(&directory);
-            if path.join(FINGERPRINTS).is_dir() {
-                for fingerprint in files::list(&path.join(FINGERPRINTS))? {
-                    let name = name_of(&fingerprint);
-                    if !self.own_packages.contains(split_hash(name).0) && is_built(&fingerprint)? {
-                        products.insert(directory.join(name));
-                    }
-                }
-            } else if path.is_dir() && depth < 2 {
-                for child in files::list(&path)? {
-                    pending.push((directory.join(name_of(&child)), depth + 1));
+        for package in packages {
+            for product in files::list(&package)? {
+                if is_built(&product) {
+                    products.extend(product.strip_prefix(target).map(PathBuf::from));
                 }
             }
         }
@@ -157,10 +157,25 @@ impl Cache {
     }
 }
 
+/// Returns the packages' directories of every profile that is at most `depth` levels down.
+fn packages_under(directory: &Path, depth: usize) -> Result<Vec<PathBuf>, FileError> {
+    if directory.join(PACKAGES).is_dir() {
+        return files::list(&directory.join(PACKAGES));
+    }
+
+    let mut packages = Vec::new();
+    if directory.is_dir() && depth > 0 {
+        for child in files::list(directory)? {
+            packages.extend(packages_under(&child, depth - 1)?);
+        }
+    }
+    Ok(packages)
+}
+
 /// Cargo creates a fingerprint's directory before it starts, and writes the JSON file afterwards.
-fn is_built(fingerprint: &Path) -> Result<bool, FileError> {
-    let files = files::list(fingerprint)?;
-    Ok(files.iter().any(|file| name_of(file).ends_with(".json")))
+fn is_built(product: &Path) -> bool {
+    let files = files::list(&product.join(FINGERPRINT)).unwrap_or_default();
+    files.iter().any(|file| name_of(file).ends_with(".json"))
 }
 
 fn describe_compilers() -> Result<String, ChoreError> {
@@ -187,30 +202,16 @@ fn packages_without_source(lock: &str) -> impl Iterator<Item = String> {
         .filter_map(|package| package.split('"').nth(1).map(String::from))
 }
 
-/// Copies the fingerprints last, so that cargo rebuilds whatever an interrupted copy lacks.
+/// Copies each fingerprint last, so that cargo rebuilds whatever an interrupted copy lacks.
 fn copy_products(products: &BTreeSet<PathBuf>, from: &Path, to: &Path) -> Result<(), FileError> {
-    let hashes = BTreeSet::from_iter(products.iter().map(|path| split_hash(name_of(path)).1));
-    let profiles = BTreeSet::from_iter(products.iter().filter_map(|path| path.parent()));
-    for kind in ["build", "deps", FINGERPRINTS] {
-        for directory in profiles.iter().map(|profile| profile.join(kind)) {
-            if !from.join(&directory).is_dir() {
-                continue;
-            }
-            for path in files::list(&from.join(&directory))? {
-                let name = name_of(&path);
-                let stem = name.split('.').next().unwrap_or(name);
-                if hashes.contains(split_hash(stem).1) {
-                    files::copy_with_times(&path, &to.join(&directory).join(name))?;
-                }
-            }
+    for product in products {
+        let mut parts = files::list(&from.join(product))?;
+        parts.sort_by_key(|part| name_of(part) == FINGERPRINT);
+        for part in parts {
+            files::copy_with_times(&part, &to.join(product).join(name_of(&part)))?;
         }
     }
     Ok(())
-}
-
-/// Splits `NAME-HASH`.
-fn split_hash(name: &str) -> (&str, &str) {
-    name.rsplit_once('-').unwrap_or((name, ""))
 }
 
 fn name_of(path: &Path) -> &str {

@@ -80,8 +80,7 @@ pub(crate) fn cargo_for_tools(command: &str) -> Step {
     let root = files::root();
     let cargo = with_wrapper(Step::new("cargo"))
         .words(command)
-        // That package has no tests, and cannot be built without a grammar.
-        .words("--workspace --exclude syntax-package --target-dir")
+        .words("--workspace --target-dir")
         .arg(tools())
         .env("CLIPPY_CONF_DIR", root.join("xtask/lint"))
         .folder(&root.join("plugins"));

@@ -72,8 +72,8 @@ const CHORES: &str = "the tasks are
                          setup: web:
   test --long [PART...]  slow checks; the parts are docs, models, simulator-1, simulator-2,
                          simulator-3, simulator-4, editing, programs, pressure, browser, languages,
-                         servers, running, agents, recipes, wasmtime, install, static, ssh,
-                         upgrade, portable, macos, costs
+                         servers, running, agents, recipes, catalogue, wasmtime, install, static,
+                         ssh, upgrade, portable, macos, costs
   vectors FILE.jsonl...  run cases of the Edit command language, and name those that fail
   sim [--seeds N] [--from S] [--seed S] [--tell] [--off KIND] [--only KIND] [--shrink] [--canaries]
                          run simulations, and show those that fail

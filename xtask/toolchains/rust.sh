@@ -1,6 +1,7 @@
 #!/bin/sh
 # Runs cargo for the wasm32-wasip2 target: rust.sh FOLDER build|clippy [ARGUMENT...]
 # `rust.sh FOLDER setup` only installs the packages that the current directory needs.
+# `rust.sh FOLDER grammar SOURCES FUNCTION OUTPUT`, in plugins/syntax, compiles a tree-sitter grammar.
 #
 # `apex tool install --bundled` embeds this script and packages.sh. It must need no other file.
 set -eu
@@ -69,6 +70,24 @@ find_clang() {
   return 1
 }
 
+# Makes a side module as `tree-sitter build --wasm` does. An older clang makes relocatable code only
+# for Emscripten's target.
+build_grammar() {
+  objects=$folder/grammar
+  rm -rf "$objects"
+  mkdir -p "$objects"
+  for source in grammar.c "$1/scanner.c"; do
+    [ -f "$source" ] || continue
+    "$clang" --target=wasm32-unknown-emscripten -D__wasi__ -DNDEBUG -DAPEX_LANGUAGE="$2" \
+      -std=gnu11 -Os -fPIC -fvisibility=hidden -mmutable-globals -w -nostdlibinc \
+      -isystem "$headers" -I "$1" -c "$source" -o "$objects/${source##*/}.o"
+  done
+  linker=$(rustc --print sysroot)/lib/rustlib/$(rustc --print host-tuple)/bin/gcc-ld/wasm-ld
+  [ -x "$linker" ] || linker=wasm-ld
+  "$linker" --experimental-pic --shared --no-entry --no-export-dynamic -Bsymbolic --strip-debug \
+    --allow-undefined --export=tree_sitter_stepwise "$objects"/*.o -o "$3"
+}
+
 command -v cargo >/dev/null || fail "cargo is not on PATH; install Rust from https://rustup.rs"
 has_target || { install_target && has_target; } ||
   fail "Cannot build tools without Rust's $target target. With rustup: rustup target add $target"
@@ -77,6 +96,12 @@ if grep -qs '^needs-clang = true$' Cargo.toml ./*/Cargo.toml; then
     fail "Cannot build ${PWD##*/} without clang and wasi-libc. For wasi-sdk, set WASI_SDK_PATH."
 fi
 [ "$action" != setup ] || exit 0
+if [ "$action" = grammar ]; then
+  unset CC_wasm32_wasip2
+  find_clang || fail "Cannot compile a grammar without clang and wasi-libc."
+  build_grammar "$@"
+  exit
+fi
 
 unset CFLAGS RUSTFLAGS CARGO_ENCODED_RUSTFLAGS CARGO_BUILD_TARGET CARGO_TARGET_DIR
 # Otherwise the build script of QuickJS downloads a C compiler of its own.

@@ -7,7 +7,6 @@
 mod finger;
 
 mod brackets;
-mod lexer;
 mod scan;
 
 use alloc::collections::BTreeMap;
@@ -15,12 +14,13 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::ops::{Deref, Range};
 
+pub(super) use apex_lexer::{Class, Reading, Region, is_word_byte};
+use apex_lexer::{Lexer, Properties};
+use apex_replica::settings::language::Property;
 use apex_replica::text::{Span, Text};
 use memchr::{memchr, memmem, memrchr};
 
 use self::finger::Finger;
-use self::lexer::Lexer;
-pub(super) use self::lexer::{Class, Reading, Region, is_word_byte};
 use self::scan::Scan;
 pub(super) use self::scan::narrow;
 use super::context::Context;
@@ -98,7 +98,8 @@ impl Code {
         let span = Span::new(start, end.min(span.q1 + LINE_LEN_MAX as u64).max(start));
         let kept = cx.shelf.and_then(|it| it.swap(None)?.downcast().ok());
         let mut scan: Arc<Scan> = kept.unwrap_or_default();
-        Arc::make_mut(&mut scan).update(&cx.text, span, syntax.map(Lexer::new).as_ref());
+        let lexer = syntax.map(|syntax| lexer_of(syntax, Reading::Local));
+        Arc::make_mut(&mut scan).update(&cx.text, span, lexer);
         if let Some(shelf) = cx.shelf {
             shelf.swap(Some(scan.clone()));
         }
@@ -231,13 +232,30 @@ impl Code {
 /// Returns the strings and comments of the whole text, as indices from the start of `syntax`.
 pub(super) fn all_regions(cx: &Context<'_>, syntax: Syntax<'_>, reading: Reading) -> Vec<Region> {
     let mut scan = Scan::default();
-    let lexer = Lexer::for_reading(syntax, reading);
-    scan.update(
-        &cx.text,
-        Span::new(syntax.start, cx.text.len()),
-        Some(&lexer),
-    );
+    let span = Span::new(syntax.start, cx.text.len());
+    scan.update(&cx.text, span, Some(lexer_of(syntax, reading)));
     scan.regions
+}
+
+fn lexer_of(syntax: Syntax<'_>, reading: Reading) -> Lexer {
+    let [comment, comment_end] = syntax.comment_marks().unwrap_or_default();
+    let is_zig = || syntax.lineage().any(|name| name == "zig");
+
+    let properties = Properties {
+        comment,
+        comment_end,
+        block_comment: syntax.get(Property::BlockComment),
+        long_strings: syntax.get(Property::LongStrings),
+        raw_strings: syntax.get(Property::RawStrings),
+        string_prefixes: syntax.get(Property::StringPrefixes),
+        has_char_literals: syntax.has(Property::CharLiterals),
+        has_regex_literals: syntax.has(Property::RegexLiterals),
+        has_heredocs: syntax.has(Property::Heredocs),
+        has_line_strings: reading != Reading::Local && is_zig(),
+        is_prose: syntax.has(Property::Prose),
+        ..Properties::default()
+    };
+    Lexer::new(&properties, reading)
 }
 
 /// Returns a span with one byte for each character.
@@ -272,3 +290,6 @@ fn item_start(bytes: &[u8]) -> usize {
         .or_else(|| Some(memchr(b'\n', bytes)? + 1))
         .unwrap_or(0)
 }
+
+#[cfg(test)]
+mod tests;

@@ -693,10 +693,21 @@ impl Log {
     /// Copies the logs of deleted shards from this attachment's previous mirror, except for shards
     /// that exist here.
     pub(crate) fn keep_ends(&mut self, old: &Self) {
-        let is_ended = |(shard, _): &(&Shard, _)| !self.shards.contains_key(shard);
-        let ended = old.ended.iter().filter(is_ended);
-        let ended: Vec<_> = ended.map(|(shard, log)| (*shard, log.clone())).collect();
-        self.ended.extend(ended);
+        for (shard, log) in &old.ended {
+            if self.shards.contains_key(shard) {
+                continue;
+            }
+
+            // A deletion that this mirror has repeated is sent under the lease that it has now.
+            let lease = self.ended.get(shard).unwrap_or(log).lease;
+            let log = log.clone();
+            self.ended.insert(*shard, ShardLog { lease, ..log });
+        }
+    }
+
+    /// Returns the epoch of the lease under which this mirror deleted a shard.
+    pub(crate) fn epoch_at_deletion(&self, shard: Shard) -> Option<Epoch> {
+        Some(self.ended.get(&shard)?.lease.epoch)
     }
 
     /// Returns whether this mirror deleted a shard whose log passed through this mark.

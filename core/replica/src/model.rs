@@ -12,6 +12,8 @@ pub mod rule;
 
 pub mod panel;
 
+pub mod table;
+
 pub mod console;
 
 pub mod comparison;
@@ -21,6 +23,10 @@ pub mod keymap;
 mod alerts;
 
 pub mod tool;
+
+pub mod card;
+
+pub mod packaged;
 
 pub mod bundled_tools;
 

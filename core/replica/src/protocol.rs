@@ -43,8 +43,8 @@ pub use self::answer::{
 };
 pub use self::argument::{Pipe, PipeInput, PipeOutput, Run, SessionName, ToolOrder};
 pub use self::figures::{
-    AttachmentFigures, DaemonStatus, Figures, Latencies, QueueFigures, RunState, SessionFigures,
-    ToolInfo, ToolLoad,
+    AttachmentFigures, DaemonStatus, Figures, HeldRole, Latencies, QueueFigures, RunState,
+    SessionFigures, ToolInfo, ToolLoad,
 };
 pub use self::message::{
     AckMark, Asking, ClientMessage, HEARTBEAT, Hello, NO_REPLY, Resume, Resumed, ServerMessage,

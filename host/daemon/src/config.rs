@@ -164,6 +164,12 @@ impl Paths {
         self.state_dir.join("projects.json")
     }
 
+    /// Returns where the grammars and programs of packages are installed.
+    #[must_use]
+    pub fn packages(&self) -> PathBuf {
+        self.data_dir.join("packages")
+    }
+
     /// Returns where commands find filters, after the user's `$PATH`.
     #[must_use]
     pub fn filters(&self) -> PathBuf {

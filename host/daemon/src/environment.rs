@@ -138,7 +138,7 @@ impl Environment {
     }
 
     /// Adds a directory to the end of `PATH`, unless it is already listed.
-    pub(crate) fn extend_path(&mut self, directory: &Path) {
+    pub fn extend_path(&mut self, directory: &Path) {
         let mut path = self.path().to_owned();
         if std::env::split_paths(&path).all(|listed| listed != directory) {
             if !path.is_empty() {

@@ -7,7 +7,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::process::{ExitStatus, Stdio};
 
-use apex_commands::exec::absence::is_capitalized;
+use apex_commands::exec::route::is_capitalized;
 use apex_replica::limits::YIELD_LEN_MAX;
 use apex_replica::protocol::Run;
 use apex_replica::protocol::shell::USER_SHELL;

@@ -51,7 +51,7 @@ pub(crate) enum SeparationError {
 /// Returns the real roots of the projects that a session has windows of, that of its last UI first.
 /// It reads the disk, and so blocks.
 pub(crate) fn projects_in(state: &State) -> Vec<String> {
-    let shown = top_row(state).and_then(|top| USER_PROJECT.get(top));
+    let shown = state.top_row().and_then(|top| USER_PROJECT.get(top));
     let earlier = visits(state).map(|visit| visit.root);
     let visited = Vec::from_iter(shown.into_iter().chain(earlier).filter_map(Root::of));
     let guests = BTreeSet::from_iter(visits(state).flat_map(|visit| guests_of(&visit)));
@@ -142,7 +142,7 @@ fn close_others(node: &mut Node, kept: &[(WindowId, Version)]) -> Result<(), Nod
 fn enter(node: &mut Node, root: &str, visit: Option<ProjectPanes<'_>>) -> Result<(), NodeError> {
     let state = node.state().clone();
     let top = state.buffer_of(ViewId::Top);
-    let Some((id, top)) = top.zip(top_row(&state)) else {
+    let Some((id, top)) = top.zip(state.top_row()) else {
         return Ok(());
     };
 
@@ -178,12 +178,8 @@ fn documents(state: &State) -> impl Iterator<Item = (WindowId, BufferId, &Buffer
     })
 }
 
-fn top_row(state: &State) -> Option<&Buffer> {
-    state.buffer(state.buffer_of(ViewId::Top)?)
-}
-
 fn visits(state: &State) -> impl Iterator<Item = ProjectPanes<'_>> {
-    let records = top_row(state).into_iter();
+    let records = state.top_row().into_iter();
     records.flat_map(|top| PROJECT_PANES.members(top).map(|(_, visit)| visit))
 }
 

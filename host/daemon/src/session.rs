@@ -298,7 +298,7 @@ impl Session {
         }
         self.occupancy.report(&self.ctx, &self.config.daemon);
         if !self.config.defers_tools {
-            self.tools.resume();
+            self.tools.resume(&mut self.ctx);
         }
     }
 
@@ -336,9 +336,6 @@ impl Session {
             self.handle(event)?;
         }
         self.carry_out();
-        while let Some((connection, hello)) = self.assignment.release() {
-            self.message(connection, hello);
-        }
         Ok(count)
     }
 
@@ -447,6 +444,8 @@ impl Session {
                 self.tools.follow(&self.ctx, number);
             }
             Input::State(reply) => drop(reply.try_send(ctx.state().clone())),
+            Input::LongCallBegan(tool, call) => self.tools.long_calls.begin(ctx, tool, call),
+            Input::LongCallEnded(tool, code) => self.tools.long_calls.end(ctx, tool, code),
             Input::Stakes(reply) => self.send_stakes(reply),
             Input::Status(reply) => drop(reply.send(self.status())),
             Input::VerifyJournal(reply) => {
@@ -494,11 +493,9 @@ impl Session {
                     && hello.takeover != Takeover::Observe
                 {
                     self.ctx.clients.mark_as_user(connection);
-                    self.assignment.advance(&self.ctx, &mut self.tools, true);
+                    self.assignment.advance(&mut self.ctx, &self.tools, true);
                 }
-                if let Some(message) = self.assignment.admit(connection, message) {
-                    self.replicate(connection, message);
-                }
+                self.replicate(connection, message);
             }
         }
         let mut outputs = self.ctx.out.iter().skip(before);
@@ -635,7 +632,9 @@ impl Session {
                 }
                 self.files.request(ctx, reply, request);
             }
-            Request::Process(ProcessRequest::Kill(id)) if self.terminals.kill(id) => {
+            Request::Process(ProcessRequest::Kill(id))
+                if self.terminals.kill(id) || self.tools.long_calls.kill(id) =>
+            {
                 ctx.answer(&reply, Ok(Answer::Done));
             }
             Request::Process(request) => _ = self.processes.request(ctx, reply, request),
@@ -810,7 +809,7 @@ impl Session {
         self.has_sent |= self.presence.send(&self.ctx);
         let is_in_use = self.is_in_use();
         self.assignment
-            .advance(&self.ctx, &mut self.tools, is_in_use);
+            .advance(&mut self.ctx, &self.tools, is_in_use);
     }
 
     /// A shell does not count, because it needs no tool.
@@ -938,6 +937,8 @@ const fn needs_journal(input: &Input) -> bool {
         | Input::Drained(_)
         | Input::Disconnect(_)
         | Input::FileMoved(_)
+        | Input::LongCallBegan(..)
+        | Input::LongCallEnded(..)
         | Input::ReloadSettings
         | Input::Surrender(_)
         | Input::VerifyJournal(_) => true,

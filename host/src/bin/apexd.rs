@@ -18,7 +18,7 @@ use apex_daemon::terminal;
 use apex_replica::timeouts::{self, Timeouts};
 use apex_tool_host::ToolHost;
 use apex_tool_host::packages::{share, test_grant};
-use apex_tool_host::runtime::{ask, check, dry_run, filter, precompile, reaper};
+use apex_tool_host::runtime::{ask, check, doctor, dry_run, filter, precompile, reaper};
 use clap::{Parser, Subcommand};
 use mimalloc::MiMalloc;
 use rustix::process::Signal;
@@ -83,6 +83,13 @@ enum Command {
     /// Packs, publishes and downloads tools; used by `apex tool`.
     #[command(hide = true)]
     Share(share::Arguments),
+    /// Downloads a package's grammars and installs its programs; used by the daemon.
+    #[command(hide = true)]
+    SetUp {
+        file: PathBuf,
+        sha256: String,
+        directory: PathBuf,
+    },
     /// Lists the permissions of tools in a test; used by `apex tool test`.
     #[command(hide = true)]
     TestPermissions(test_grant::Arguments),
@@ -93,6 +100,9 @@ enum Command {
         service: String,
         request: String,
     },
+    /// Carries out the checks of the tools that have some roles; used by `apex doctor`.
+    #[command(hide = true)]
+    Doctor(doctor::Arguments),
     /// Replays a recorded session to a tool; used by `apex tool test`.
     Rehearse {
         /// The component, with its manifest beside it.
@@ -168,6 +178,13 @@ fn run_command(
             precompile::run(&paths.cache_dir, &plugin_dirs(plugins, &paths), progress)?;
             Ok(String::new())
         }),
+        Command::SetUp {
+            file,
+            sha256,
+            directory,
+        } => paths
+            .and_then(|paths| check::set_up(&paths.cache_dir, file, sha256, directory))
+            .map(|()| String::new()),
         Command::TestPermissions(arguments) => test_grant::describe(arguments).map(join),
         Command::Share(arguments) => paths
             .and_then(|paths| check::share(&paths, arguments))
@@ -177,6 +194,9 @@ fn run_command(
             service,
             request,
         } => paths.and_then(|paths| ask::ask(&paths.cache_dir, file, service, request)),
+        Command::Doctor(arguments) => {
+            paths.and_then(|paths| doctor::run(&paths, &values_dir(&paths), arguments))
+        }
         Command::Rehearse {
             file,
             session,
@@ -310,9 +330,15 @@ fn start_tools(arguments: &Arguments, paths: &Paths) -> ToolHandle {
         cache_dir: paths.cache_dir.clone(),
         filters_dir: paths.filters(),
         starts_dir: paths.starts(),
-        data_dir: paths.data_dir.join("tool"),
+        data_dir: values_dir(paths),
+        packages_dir: paths.packages(),
         restart_wait_ms: RESTART_WAIT_MS,
     })
+}
+
+/// Returns where tools store their values.
+fn values_dir(paths: &Paths) -> PathBuf {
+    paths.data_dir.join("tool")
 }
 
 fn plugin_dirs(given: &[PathBuf], paths: &Paths) -> Vec<PathBuf> {

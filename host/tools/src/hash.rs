@@ -19,14 +19,3 @@ pub(crate) fn hex(bytes: &[u8]) -> String {
             text
         })
 }
-
-/// Decodes a hash from hex. Missing or invalid digits become zeros.
-#[must_use]
-pub(crate) fn digest(hex: &str) -> [u8; 32] {
-    let mut bytes = [0; 32];
-    for (index, byte) in bytes.iter_mut().enumerate() {
-        let digits = hex.get(2 * index..2 * index + 2);
-        *byte = digits.map_or(0, |digits| u8::from_str_radix(digits, 16).unwrap_or(0));
-    }
-    bytes
-}

@@ -17,7 +17,7 @@ pub(crate) fn export_name(interface: &str) -> String {
     format!("apex:tool/{interface}@1.0.0")
 }
 
-/// Returns the interface and the version in a name such as `apex:tool/session@1.5.0`.
+/// Returns the interface and the version in a name such as `apex:tool/session@1.6.0`.
 pub(crate) fn parse_name(name: &str) -> Option<(&str, Version)> {
     let (interface, version) = name.strip_prefix("apex:tool/")?.split_once('@')?;
     let mut numbers = version.split('.').map(|number| number.parse().ok());

@@ -26,6 +26,8 @@ pub(crate) const CALL_MS_MAX: u64 = 10_000;
 /// Wall-clock time of one call, as a multiple of its CPU time: a busy machine is not the tool's
 /// fault, and a wait in a host function uses no CPU.
 pub(crate) const CALL_WALL_FACTOR: u64 = 3;
+/// How long a call for a command runs before it is listed for `Kill`, in milliseconds.
+pub(crate) const LONG_CALL_MS: u64 = 1_000;
 /// Wall-clock time for `lifecycle.stop`, in milliseconds.
 pub(crate) const STOP_MS: u64 = 100;
 
@@ -49,6 +51,10 @@ pub(crate) const COMPONENT_LEN_MAX: u64 = 512 << 20;
 pub(crate) const SCRIPT_LEN_MAX: u64 = 4 << 20;
 /// Longest manifest, in bytes.
 pub const MANIFEST_LEN_MAX: u64 = 64 << 10;
+/// Longest grammar of a package, or archive with one, in bytes.
+pub(crate) const GRAMMAR_LEN_MAX: u64 = 64 << 20;
+/// Longest query, theme or file of snippets in a package, in bytes.
+pub(crate) const DATA_FILE_LEN_MAX: u64 = 1 << 20;
 /// Most permissions that one manifest may ask for.
 pub(crate) const WANT_COUNT_MAX: usize = 128;
 /// Longest string in a manifest, in bytes.

@@ -10,9 +10,19 @@ pub(crate) mod roles;
 
 pub(crate) mod program;
 
+pub(crate) mod installs;
+
+pub(crate) mod grammar;
+
+pub(crate) mod conventions;
+
+pub(crate) mod data;
+
 pub mod manifest;
 
-mod sections;
+pub(crate) mod sections;
+
+pub(crate) mod packing;
 
 pub(crate) mod diagnosis;
 
@@ -39,6 +49,12 @@ pub(super) mod request;
 pub(crate) mod owner;
 
 pub(super) mod manager;
+
+pub(crate) mod built_in;
+
+pub(crate) mod depot;
+
+pub(crate) mod supplies;
 
 pub mod share;
 

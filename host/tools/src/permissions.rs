@@ -8,6 +8,8 @@ pub mod programs;
 
 pub mod capability;
 
+pub(crate) mod calls;
+
 pub mod prompt;
 
 pub mod grants;

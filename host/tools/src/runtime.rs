@@ -37,6 +37,7 @@ mod transcript;
 
 mod consoles;
 
+mod edit_causes;
 mod effects;
 
 mod line_edits;
@@ -70,15 +71,17 @@ mod scratch;
 
 mod descriptors;
 
+mod suspects;
+
 pub mod guest;
 
 mod imports;
 
 mod script;
 
-pub mod loader;
+mod grammars;
 
-mod code;
+pub mod loader;
 
 pub mod precompile;
 
@@ -87,6 +90,10 @@ mod call_timer;
 mod delivery;
 
 mod instance;
+
+pub mod ask;
+
+mod code;
 
 pub mod replica;
 
@@ -102,9 +109,9 @@ mod supervisor;
 
 pub mod check;
 
-pub mod dry_run;
+pub mod doctor;
 
-pub mod ask;
+pub mod dry_run;
 
 #[cfg(test)]
 mod tests;

@@ -9,7 +9,6 @@ use wasmtime_wasi::p2::FsResult;
 use wasmtime_wasi::p2::bindings::filesystem::types::{
     DescriptorFlags, ErrorCode, HostDescriptor as _, OpenFlags, PathFlags,
 };
-use wasmtime_wasi::runtime::in_tokio;
 
 use crate::guard::{self, IsProtected, Use};
 
@@ -39,20 +38,21 @@ pub(crate) fn check_version<T: 'static>(linker: &mut Linker<T>) -> wasmtime::Res
     Ok(())
 }
 
-/// Replaces the functions that reach a file by its path, in a linker whose calls block.
-pub(crate) fn add_to_blocking_linker<T: WasiView + 'static>(
+/// Replaces the functions that reach a file by its path, in a linker that has WASI.
+pub(crate) fn add_to_linker<T: WasiView + 'static>(
     linker: &mut Linker<T>,
     is_protected: &IsProtected,
 ) -> wasmtime::Result<()> {
-    check_version(linker)?;
     let mut types = linker.allow_shadowing(true).instance(INTERFACE)?;
     macro_rules! replace {
         ($name:literal, $function:ident) => {
             let is_protected = is_protected.clone();
             let name = concat!("[method]descriptor.", $name);
-            types.func_wrap(name, move |mut store, arguments| {
-                let data = store.data_mut();
-                answer(in_tokio($function(data, &is_protected, arguments)))
+            types.func_wrap_async(name, move |mut store, arguments| {
+                let is_protected = is_protected.clone();
+                Box::new(async move {
+                    answer($function(store.data_mut(), &is_protected, arguments).await)
+                })
             })?;
         };
     }

@@ -8,6 +8,8 @@ pub mod network;
 
 pub mod guard;
 
+pub mod directories;
+
 pub mod filesystem;
 
 mod module_files;
@@ -19,5 +21,7 @@ mod transport;
 pub mod http;
 
 pub mod data;
+
+pub mod p3;
 
 pub mod program;

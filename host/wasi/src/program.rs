@@ -2,19 +2,37 @@
 
 use wasmtime::component::{Component, Linker};
 use wasmtime::{Engine, Module, ResourceLimiter, Store, StoreLimits};
-use wasmtime_wasi::p2::bindings::sync::Command;
+use wasmtime_wasi::p2::bindings::Command as BlockingCommand;
+use wasmtime_wasi::p3::bindings::Command as ConcurrentCommand;
+use wasmtime_wasi::runtime::in_tokio;
 use wasmtime_wasi::{WasiCtxBuilder, p0, p1};
 
-use crate::data::Data;
-use crate::filesystem;
+use crate::data::{self, Data};
 use crate::guard::IsProtected;
 use crate::module_files::{self, ModuleFiles};
-use crate::network::{self, Endpoints};
+use crate::network::Endpoints;
+use crate::{filesystem, p3};
 
 /// Epochs stand still here: a program takes the time that it takes.
 const NO_DEADLINE: u64 = u64::MAX / 2;
 
-/// Runs a component that exports `wasi:cli/run`; returns its exit code.
+/// Bounds the tasks, streams and futures of WASI 0.3, whose memory is the host's and so does not
+/// count against the program's limit. A task has one entry or more, and a stream or future three.
+const CONCURRENT_ENTRY_COUNT_MAX: usize = 10_000;
+
+/// Returns the start of a program's context, with the standard streams of this process.
+#[must_use]
+pub fn context(name: &str, arguments: &[&str]) -> WasiCtxBuilder {
+    let mut wasi = WasiCtxBuilder::new();
+    // The files of 0.3 rely on this. A directory copies it when it is added, so it comes first.
+    wasi.allow_blocking_current_thread(true);
+    wasi.inherit_stdio().arg(name).args(arguments);
+    wasi
+}
+
+/// Runs a component that exports `wasi:cli/run` of WASI 0.2 or 0.3; returns its exit code. It may
+/// import from both versions. The engine must support concurrency, and `wasi` must come from
+/// [`context`].
 ///
 /// # Errors
 /// It cannot be linked, or traps; or it ends itself, by `wasmtime_wasi::I32Exit`.
@@ -24,20 +42,40 @@ pub fn run_component(
     is_protected: &IsProtected,
     (mut wasi, endpoints, limits): (WasiCtxBuilder, Endpoints, StoreLimits),
 ) -> wasmtime::Result<i32> {
-    let mut linker = Linker::new(engine);
-    wasmtime_wasi::p2::add_to_linker_sync(&mut linker)?;
-    filesystem::add_to_blocking_linker(&mut linker, is_protected)?;
-    network::add_to_linker(&mut linker)?;
-    wasmtime_wasi_http::p2::add_only_http_to_linker_sync(&mut linker)?;
+    let mut linker = data::linker(engine)?;
+    filesystem::add_to_linker(&mut linker, is_protected)?;
+    p3::add_to_linker(&mut linker, component, is_protected)?;
+
     let mut store = Store::new(
         engine,
         Data::new(wasi.build(), endpoints, TotalLimits::new(limits)),
     );
     store.limiter(|data| data.own_mut::<TotalLimits>());
     store.set_epoch_deadline(NO_DEADLINE);
-    let command = Command::instantiate(&mut store, component, &linker)?;
-    let ended = command.wasi_cli_run().call_run(&mut store)?;
+    if let Some(table) = store.concurrent_resource_table() {
+        table.set_max_capacity(CONCURRENT_ENTRY_COUNT_MAX);
+    }
+
+    let ended = in_tokio(call_run(&mut store, component, &linker))?;
     Ok(i32::from(ended.is_err()))
+}
+
+/// Calls the newest version of `run` that a component exports, as `wasmtime run` does.
+async fn call_run(
+    store: &mut Store<Data>,
+    component: &Component,
+    linker: &Linker<Data>,
+) -> wasmtime::Result<Result<(), ()>> {
+    let instance = linker.instantiate_async(&mut *store, component).await?;
+    if let Ok(command) = ConcurrentCommand::new(&mut *store, &instance) {
+        let run = command.wasi_cli_run();
+        return store
+            .run_concurrent(async |accessor| run.call_run(accessor).await)
+            .await?;
+    }
+
+    let command = BlockingCommand::new(&mut *store, &instance)?;
+    command.wasi_cli_run().call_run(store).await
 }
 
 /// Runs a module of WASI's first preview, which has no network; returns its exit code.

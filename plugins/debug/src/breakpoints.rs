@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::mem::take;
+use std::path::Path;
 
 use apex_sdk::types::Edited;
 use apex_sdk::{
@@ -63,40 +64,66 @@ pub struct Breakpoints {
     pub files: BTreeMap<String, File>,
     /// The files whose breakpoints may differ from those that the adapter has.
     pub unsent: BTreeSet<String>,
-    roots: BTreeSet<String>,
+    /// The projects and the single files whose stored breakpoints have been read.
+    loaded: BTreeSet<String>,
     last_id: u64,
 }
 
 impl Breakpoints {
     /// Reads a project's stored breakpoints, once.
     pub fn load(&mut self, root: &str) -> Result {
-        if !self.roots.insert(root.into()) {
+        if self.loaded.insert(root.into()) {
+            for key in storage::keys(Some(root), KEY_PREFIX)? {
+                self.load_file(root, &key[KEY_PREFIX.len()..])?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Reads the stored breakpoints that come with a buffer, and returns the root of its project.
+    ///
+    /// A file from elsewhere brings only its own. The rest of that project's must neither be listed
+    /// here, nor be removed by `Break clear`.
+    fn load_with(&mut self, buffer: &BufferInfo) -> Result<String> {
+        let mut settings = buffer.settings()?;
+        let root = settings.remove("project.root");
+        let root = root.unwrap_or_else(|| buffer.directory.clone());
+
+        let folders = settings.remove("project.folders").unwrap_or_default();
+        let is_root = |folder: &str| Path::new(folder) == Path::new(&root);
+        if folders.is_empty() || folders.lines().any(is_root) {
+            self.load(&root)?;
+        }
+        self.load_file(&root, &buffer.name)?;
+        Ok(root)
+    }
+
+    fn load_file(&mut self, root: &str, path: &str) -> Result {
+        if !self.loaded.insert(path.into()) {
             return Ok(());
         }
-        for key in storage::keys(Some(root), KEY_PREFIX)? {
-            let path = &key[KEY_PREFIX.len()..];
-            let bytes = storage::load(Some(root), &key)?.unwrap_or_default();
-            let Ok(mut points) = serde_json::from_slice::<Vec<Breakpoint>>(&bytes) else {
-                log(
-                    Level::Warning,
-                    &format!("cannot read the breakpoints of {path}"),
-                );
-                continue;
-            };
-            for point in &mut points {
-                self.last_id += 1;
-                point.id = self.last_id;
-            }
-            self.file(root, path).points = points;
-            self.unsent.insert(path.into());
+        let Some(bytes) = storage::load(Some(root), &format!("{KEY_PREFIX}{path}"))? else {
+            return Ok(());
+        };
+        let Ok(mut points) = serde_json::from_slice::<Vec<Breakpoint>>(&bytes) else {
+            let warning = format!("cannot read the breakpoints of {path}");
+            log(Level::Warning, &warning);
+            return Ok(());
+        };
+
+        for point in &mut points {
+            self.last_id += 1;
+            point.id = self.last_id;
         }
+        self.file(root, path).points = points;
+        self.unsent.insert(path.into());
         Ok(())
     }
 
     /// Starts to follow a buffer, if its file has breakpoints.
     pub fn open(&mut self, buffer: &BufferInfo) -> Result {
         if is_loaded(buffer) {
-            self.load(&root_of(buffer)?)?;
+            self.load_with(buffer)?;
             if let Some(file) = self.files.get_mut(&buffer.name) {
                 file.attach(buffer)?;
                 self.unsent.insert(buffer.name.clone());
@@ -130,8 +157,7 @@ impl Breakpoints {
 
     /// Returns a line's breakpoint for changing it, after adding it if there is none.
     pub fn set(&mut self, buffer: &BufferInfo, line: usize) -> Result<&mut Breakpoint> {
-        let root = root_of(buffer)?;
-        self.load(&root)?;
+        let root = self.load_with(buffer)?;
         self.unsent.insert(buffer.name.clone());
         self.last_id += 1;
         let id = self.last_id;
@@ -209,10 +235,10 @@ impl Breakpoints {
             (Event::Named(named), Some((path, old))) => {
                 // A running program keeps the old name, for which an empty list would remove them.
                 self.unsent.remove(path);
-                let root = root_of(&session::buffer(id)?)?;
+                let renamed = session::buffer(id)?;
                 let moved = (take(&mut old.points), old.buffer.take());
                 old.touch();
-                self.load(&root)?;
+                let root = self.load_with(&renamed)?;
                 let new = self.file(&root, &named.name);
                 (new.points, new.buffer) = moved;
                 new.touch();
@@ -292,11 +318,6 @@ impl File {
         self.needs_drawing |= may_differ;
         Ok(may_differ)
     }
-}
-
-fn root_of(buffer: &BufferInfo) -> Result<String> {
-    let root = buffer.settings()?.remove("project.root");
-    Ok(root.unwrap_or_else(|| buffer.directory.clone()))
 }
 
 #[cfg(test)]

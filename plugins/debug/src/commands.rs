@@ -70,7 +70,11 @@ fn run_at_once(debugger: &mut Debugger, call: &Call) -> Result<Finish> {
             return resume(Action::RunTo(buffer.id, Place { path, line }));
         }
         ("Pause", "") => return pause(debugger, call),
-        ("Break", "clear") => debugger.workspace.breakpoints.remove(|_, _| true),
+        ("Break", "clear") => {
+            let all = &mut debugger.workspace.breakpoints;
+            call.folders().iter().try_for_each(|root| all.load(root))?;
+            all.remove(|_, _| true);
+        }
         ("Break" | "BreakAt", "") => {
             let (buffer, line) = line_of(call)?;
             let all = &mut debugger.workspace.breakpoints;
@@ -232,7 +236,8 @@ fn choose_item(debugger: &mut Debugger, item: Item, deletes: bool) -> Result<Fin
         (Item::Breakpoint(id), _) if deletes => workspace.breakpoints.remove(|_, it| it.id == id),
         _ if deletes => return Err(not_removable()),
         (Item::Breakpoint(id), _) => {
-            if let Some((path, point)) = workspace.breakpoints.all().find(|it| it.1.id == id) {
+            let mut all = workspace.breakpoints.all();
+            if let Some((path, point)) = all.find(|(_, point)| point.id == id) {
                 stack::show(
                     &Place {
                         path: path.clone(),

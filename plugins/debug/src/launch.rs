@@ -30,6 +30,8 @@ mod target;
 mod testing;
 
 mod automatic;
+
+pub mod doctor;
 #[cfg(test)]
 mod tests;
 

@@ -7,7 +7,8 @@ use std::rc::Rc;
 use apex_sdk::tasks::{self, Task};
 use apex_sdk::types::Saved;
 use apex_sdk::{
-    Call, CompletionRequest, Event, Progress, Result, Splice, Tool, overlays, session, timers,
+    Call, CompletionRequest, Error, Event, Progress, Result, ServiceCall, Splice, Tool, overlays,
+    session, timers,
 };
 
 use crate::commands::{self, Finish};
@@ -15,6 +16,7 @@ use crate::completions::Asked;
 use crate::console::PROBLEM;
 use crate::control::Action;
 use crate::debugger::Debugger;
+use crate::launch::doctor;
 use crate::marks::{self, StopMark};
 use crate::outline::{self, Item};
 use crate::run::Run;
@@ -71,6 +73,13 @@ impl Tool for DebugTool {
         self.waiting.extend(waiting.flatten());
         self.commands.push(command);
         Ok(Progress::Pending)
+    }
+
+    fn answer(&mut self, call: ServiceCall) -> Result<String> {
+        match call.name.as_str() {
+            runners::doctor::SERVICE => Ok(runners::doctor::answer(doctor::checks())),
+            name => Err(Error::failed(format!("there is no service {name}"))),
+        }
     }
 
     fn wants_edits(&self, buffer: apex_sdk::BufferId) -> bool {

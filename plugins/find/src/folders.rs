@@ -116,10 +116,11 @@ impl Folder<'_> {
     /// Returns a filter's glob as it applies here. The user sees the folder's name in every result,
     /// and may begin the glob with it.
     pub fn glob(self, glob: &str) -> String {
-        let rest = glob
-            .strip_prefix(self.name)
-            .filter(|_| !self.name.is_empty());
-        match rest {
+        if self.name.is_empty() {
+            return glob.into();
+        }
+
+        match glob.strip_prefix(self.name) {
             Some("" | "/") => "*".into(),
             Some(rest) if rest.starts_with('/') => rest.into(),
             _ => glob.into(),

@@ -6,16 +6,13 @@ use apex_sdk::proposals::{Change, Replacement};
 use apex_sdk::{BufferInfo, Call, Error, ErrorKind, Output, Result, tasks};
 use formatting::scope::{self, ALL_LINES};
 
-use crate::formatters::describe;
 use crate::run::{Outcome, Run};
 
 pub fn start(call: Call) -> Result {
     let buffer = call.body()?;
     let run = Run::prepare(&buffer, requested_lines(&call, &buffer)?)?;
-    let (name, install) = (&run.argv[0], describe(&run.argv[0], "install"));
-    let missing = format!("{name} is not installed ({})", install.unwrap_or_default());
     let output = run.start().map_err(|error| match error.kind() {
-        ErrorKind::NotFound => Error::new(ErrorKind::Unsupported, missing),
+        ErrorKind::NotFound => Error::new(ErrorKind::Unsupported, run.missing()),
         _ => error,
     })?;
     tasks::spawn(async move {

@@ -15,6 +15,8 @@ mod run;
 
 mod command;
 
+mod doctor;
+
 mod tool;
 
 apex_sdk::export_tool!(tool::Fmt);

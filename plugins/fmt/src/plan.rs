@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use crate::config::{Lookup, nearest};
-use crate::formatters::{Settings, command, describe};
+use crate::formatters::{Formatter, Settings, command};
 use crate::ignore::is_ignored;
 use crate::{rust, taplo};
 
@@ -82,12 +82,12 @@ pub fn plan(
 
 /// Returns the directory of the configuration, for a formatter that depends on where it runs.
 fn config_directory(
-    formatter: &str,
+    formatter: &Formatter,
     root: &str,
     lookup: Lookup<'_>,
 ) -> Result<Option<String>, String> {
     // A subdirectory's configuration imports from dependencies, which only its project knows.
-    if formatter == "mix" {
+    if formatter.command[0] == "mix" {
         let configs = lookup(".formatter.exs")?;
         let mut projects = lookup("mix.exs")?.into_iter().map(|file| file.directory);
         if let Some(project) = projects.find(|it| configs.iter().any(|file| file.directory == *it))
@@ -95,8 +95,7 @@ fn config_directory(
             return Ok(Some(project));
         }
     }
-    let names = describe(formatter, "config").unwrap_or_default();
-    let names: Vec<_> = names.split_whitespace().collect();
+    let names = Vec::from_iter(formatter.config.iter().map(String::as_str));
     let directory = nearest(lookup, &names)?.map(|file| file.directory);
     Ok(directory.filter(|it| Path::new(it).starts_with(root)))
 }
@@ -141,7 +140,7 @@ mod tests {
             _ => "prettier",
         };
         let settings = Settings {
-            formatter: formatter.into(),
+            formatter: crate::formatters::built_in(formatter),
             ..Settings::default()
         };
         plan(&format!("/p/a/{name}"), "/p/a", &settings, &lookup)

@@ -8,7 +8,7 @@ use apex_sdk::{BufferInfo, Error, ErrorKind, ExitStatus, Output, Result, desk, p
 use formatting::exempt;
 use formatting::scope::Scope;
 
-use crate::formatters::{Settings, command, names, understands};
+use crate::formatters::{Formatters, Settings, command};
 use crate::plan::{plan, restore_conventions};
 
 /// The limits on input and output ensure that the result fits into one proposal.
@@ -17,6 +17,8 @@ const OUTPUT_LEN_MAX: usize = INPUT_LEN_MAX + INPUT_LEN_MAX / 4;
 
 pub struct Run {
     pub argv: Vec<String>,
+    /// The command that installs the formatter, if that is known.
+    install: String,
     pub directory: String,
     pub input: String,
     scope: Scope,
@@ -41,14 +43,18 @@ impl Run {
         let skip = |reason: &str| Err(Error::new(ErrorKind::Unsupported, reason));
         let value = |key: &str| desk::setting(&own_key("fmt", key)).unwrap_or_default();
         let file = buffer.settings()?;
+        let Some(name) = file
+            .get("language.formatter")
+            .filter(|name| !name.is_empty())
+        else {
+            return skip("there is no formatter for this kind of file");
+        };
+        let formatters = Formatters::load()?;
         let settings = Settings {
             off: value("off"),
             edition: value("edition"),
-            formatter: file.get("language.formatter").cloned().unwrap_or_default(),
+            formatter: formatters.get(name).cloned().unwrap_or_default(),
         };
-        if settings.formatter.is_empty() {
-            return skip("there is no formatter for this kind of file");
-        }
         // Trust applies to the resolved path, so the formatter must find its configuration there.
         let Some(path) = file.get("project.file") else {
             return skip("this is not a file");
@@ -62,17 +68,16 @@ impl Run {
         }
         if command(path, &settings).is_none() {
             return Err(Error::failed(format!(
-                "cannot run {}, which formats this file; pipe the file through it, or set the \
-                 language's formatter to one of {}",
-                settings.formatter,
-                names().join(", ")
+                "cannot run {name}, which formats this file; define it in tools/fmt.toml, or set \
+                 the language's formatter to one of {}",
+                formatters.names().join(", ")
             )));
         }
-        if !understands(&settings.formatter, path) {
+        if !settings.formatter.understands(path) {
             return skip("the language's formatter does not support this kind of file");
         }
         // shfmt itself obeys this property only when it walks a directory.
-        let is_ignored = settings.formatter == "shfmt"
+        let is_ignored = name == "shfmt"
             && file
                 .get("editorconfig.ignore")
                 .is_some_and(|it| it == "true");
@@ -108,6 +113,7 @@ impl Run {
         Ok(Self {
             directory: plan.directory.unwrap_or_else(beside_file),
             argv: plan.words,
+            install: settings.formatter.install,
             scope: Scope::new(&file, lines),
             input,
         })
@@ -117,6 +123,19 @@ impl Run {
     pub fn start(&self) -> Result<impl Future<Output = Result<Output>> + use<>> {
         let formatter = Program::new(&[], &self.directory).arguments(&self.argv);
         formatter.input(self.input.as_bytes()).collect()
+    }
+
+    /// Says that the formatter is not installed, and how to get it.
+    pub fn missing(&self) -> String {
+        let name = &self.argv[0];
+        let mut message = format!("{name} is not installed");
+        if !self.install.is_empty() {
+            message += &format!(" ({})", self.install);
+        }
+        if desk::setting(&format!("package.with.{name}")).is_some() {
+            message += "; use `Tools -offer`";
+        }
+        message
     }
 
     /// Interprets the formatter's output for the file at `path`.

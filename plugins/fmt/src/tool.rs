@@ -12,14 +12,14 @@ use apex_sdk::identity::{is_role_taken, own_key};
 use apex_sdk::proposals::{self, Change, Replacement};
 use apex_sdk::types::Saved;
 use apex_sdk::{
-    BufferId, Call, ErrorKind, Event, Level, Output, Progress, Result, Save, SaveCause, SaveHook,
-    Settings, Tool, desk, editor, log, permissions, session, tasks,
+    BufferId, Call, Error, ErrorKind, Event, Level, Output, Progress, Result, Save, SaveCause,
+    SaveHook, ServiceCall, Settings, Tool, desk, editor, log, permissions, session, tasks,
 };
 use formatting::scope::ALL_LINES;
 
-use crate::command;
-use crate::formatters::is_standard;
+use crate::formatters::Formatters;
 use crate::run::{Outcome, Run};
+use crate::{command, doctor};
 
 const HOOK_ORDER: u32 = 200;
 const RUNNING_COUNT_MAX: usize = 4;
@@ -61,6 +61,13 @@ impl Tool for Fmt {
 
     fn command(&mut self, call: Call) -> Result<Progress> {
         command::start(call).map(|()| Progress::Pending)
+    }
+
+    fn answer(&mut self, call: ServiceCall) -> Result<String> {
+        match call.name.as_str() {
+            doctor::SERVICE => Ok(doctor::checks()),
+            name => Err(Error::failed(format!("there is no service {name}"))),
+        }
     }
 
     fn before_put(&mut self, put: u64, buffer: BufferId) -> Result<Progress> {
@@ -276,7 +283,9 @@ fn unchosen_formatter(settings: &Settings) -> Option<&str> {
 
     // apex sets this if the user's settings or the project's files name the formatter.
     let is_chosen = settings.contains_key("project.formatter");
-    let is_wanted = is_asked_for || is_chosen || is_standard(formatter);
+    // A mistake in the configuration is reported when the run is prepared.
+    let is_standard = |all: Formatters| all.get(formatter).is_some_and(|it| it.is_standard);
+    let is_wanted = is_asked_for || is_chosen || Formatters::load().ok().is_none_or(is_standard);
     (!is_wanted && !formatter.is_empty()).then_some(formatter)
 }
 

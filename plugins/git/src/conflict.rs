@@ -13,6 +13,9 @@ pub enum Choice {
     Both,
 }
 
+/// The argument with which a button runs `Ours`, `Theirs` or `Both` on its own conflict.
+pub const AT_BUTTON: &str = "--button";
+
 /// The marker lines of one conflict, each with its line ending.
 #[derive(Debug)]
 pub struct Conflict {

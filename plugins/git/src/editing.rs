@@ -166,9 +166,9 @@ impl Request<'_> {
         self.update_marks().await
     }
 
-    pub async fn resolve_conflicts(&self, choice: Choice) -> Result {
+    pub async fn resolve_conflicts(&self, at: Span, choice: Choice) -> Result {
         let text = file::read(&self.buffer)?;
-        let splices = conflict::resolve(&text, self.call.body_selection, choice);
+        let splices = conflict::resolve(&text, at, choice);
         self.edit(splices.map_err(Error::failed)?).await
     }
 

@@ -18,6 +18,7 @@ use apex_sdk::{
 };
 
 use crate::blame::Annotations;
+use crate::conflict::Conflict;
 use crate::file::{self, File};
 use crate::index::{self, Baseline};
 use crate::repainting::Painted;
@@ -30,6 +31,7 @@ use crate::watcher::poll_interval;
 use crate::{conflict, paint};
 
 const LAYERS: [&str; 4] = ["git", "inline", "conflicts", "blame"];
+const BUTTON_LAYER: &str = "conflict-buttons";
 const BELOW_OTHER_SIGNS: Options = Options {
     within: None,
     ui: 0,
@@ -85,6 +87,7 @@ struct Shown {
     painted: Option<Painted>,
     /// Whether each of [`LAYERS`] has items.
     has_layer: [bool; LAYERS.len()],
+    has_buttons: bool,
     /// Whether any ever had.
     was_marked: bool,
     /// Whether another tool marks this file. Only its [`Extras`] are shown then.
@@ -468,10 +471,16 @@ impl Shown {
             false => None,
         };
         let Some(text) = text else {
+            self.show_buttons(&buffer, &[])?;
             return self.show(id, buffer.version, Default::default());
         };
 
-        let (layers, painted) = self.layers(&buffer, &text, extras);
+        let conflicts = match self.is_displaced {
+            true => Vec::new(),
+            false => conflict::find(&text),
+        };
+        let (layers, painted) = self.layers(&buffer, &text, extras, &conflicts);
+        self.show_buttons(&buffer, &conflicts)?;
         self.show(id, buffer.version, layers)?;
         self.was_marked |= self.has_layer.contains(&true);
         self.painted = painted;
@@ -484,6 +493,7 @@ impl Shown {
         buffer: &BufferInfo,
         text: &str,
         extras: &Extras,
+        conflicts: &[Conflict],
     ) -> ([Layer; LAYERS.len()], Option<Painted>) {
         let [mut signs, mut inline, mut blame] = Default::default();
         let mut unblamed = None;
@@ -510,8 +520,18 @@ impl Shown {
         if self.is_displaced {
             return ([Layer::default(), inline, Layer::default(), blame], painted);
         }
-        let conflicts = paint::conflicts(&conflict::find(text));
-        ([signs, inline, conflicts, blame], painted)
+        ([signs, inline, paint::conflicts(conflicts), blame], painted)
+    }
+
+    fn show_buttons(&mut self, buffer: &BufferInfo, conflicts: &[Conflict]) -> Result {
+        let had_buttons = std::mem::replace(&mut self.has_buttons, !conflicts.is_empty());
+        if self.has_buttons {
+            let buttons = paint::conflict_buttons(conflicts);
+            decorations::set_buttons(buffer.id, buffer.version, BUTTON_LAYER, &buttons)?;
+        } else if had_buttons {
+            decorations::clear(buffer.id, BUTTON_LAYER)?;
+        }
+        Ok(())
     }
 
     fn show(&mut self, buffer: BufferId, version: u64, layers: [Layer; LAYERS.len()]) -> Result {

@@ -3,10 +3,11 @@
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
+use apex_sdk::decorations::{Button, ButtonPlace};
 use apex_sdk::{Layer, Span};
 
 use crate::blame::LABEL_WIDTH;
-use crate::conflict::Conflict;
+use crate::conflict::{AT_BUTTON, Conflict};
 use crate::text::alignment::content;
 use crate::text::comparison::Comparison;
 use crate::text::hunks::Ranges;
@@ -15,7 +16,7 @@ use crate::text::hunks::Ranges;
 const LINE_LEN_MAX: usize = 1024;
 const TEXT_LEN_MAX: usize = 512 << 10;
 /// The most items that one conflict needs.
-const CONFLICT_ITEM_COUNT: usize = 8;
+const CONFLICT_ITEM_COUNT: usize = 7;
 
 pub fn signs(comparison: &Comparison, staged: &[Ranges]) -> Layer {
     let mut layer = Layer::default();
@@ -89,10 +90,23 @@ pub fn conflicts(conflicts: &[Conflict]) -> Layer {
         layer.style(end, "info");
         layer.end_of_line(start, "ui.virtual", "ours".into());
         layer.end_of_line(end, "ui.virtual", "theirs".into());
-        let hint = "the git menu keeps ours, theirs or both";
-        layer.end_of_line(separator, "ui.virtual", hint.into());
     }
     layer
+}
+
+/// Returns a row of buttons above each conflict.
+pub fn conflict_buttons(conflicts: &[Conflict]) -> Vec<Button> {
+    let choices = [("ours", "Ours"), ("theirs", "Theirs"), ("both", "Both")];
+    let most = Layer::ITEM_COUNT_MAX / CONFLICT_ITEM_COUNT;
+    let of_conflict = |conflict: &Conflict| {
+        choices.map(|(side, command)| Button {
+            at: between(conflict.start.q0, conflict.end.q1),
+            place: ButtonPlace::Above,
+            label: format!("Keep {side}"),
+            command: format!("{command} {AT_BUTTON}"),
+        })
+    };
+    conflicts.iter().take(most).flat_map(of_conflict).collect()
 }
 
 /// Puts a column of labels before the lines. A label is left out where the line above has it.

@@ -91,7 +91,12 @@ impl Tool for Git {
     }
 
     fn command(&mut self, mut call: Call) -> Result<Progress> {
-        if !call.arguments().is_empty() && !matches!(call.name(), "Commit" | "Git") {
+        let takes_arguments = match call.name() {
+            "Commit" | "Git" => true,
+            "Ours" | "Theirs" | "Both" => call.arguments() == conflict::AT_BUTTON,
+            _ => false,
+        };
+        if !call.arguments().is_empty() && !takes_arguments {
             return Err(Error::failed("this command takes no arguments"));
         }
         call.body_selection = self.state.selector.borrow().current(&call);
@@ -263,6 +268,13 @@ impl State {
 
     /// Resolves the marked conflict at the cursor, or else a whole file.
     async fn resolve(&self, call: &Call, choice: Choice) -> Result {
+        // A button is for one conflict. If that has gone, it must not take a side of the file.
+        if call.arguments() == conflict::AT_BUTTON {
+            let q0 = call.button_span()?.q0;
+            let start = apex_sdk::Span { q0, q1: q0 };
+            return self.request(call)?.resolve_conflicts(start, choice).await;
+        }
+
         let buffer = call.body()?;
         if let Some((Kind::Status, at)) = Kind::of(&buffer) {
             let [row] = &Selection::all_of(call)?[..] else {
@@ -291,7 +303,8 @@ impl State {
             let outcome = workflow::take_side(ctx, Some(&file.path), choice).await;
             return self.conclude(ctx, outcome).await;
         }
-        self.request(call)?.resolve_conflicts(choice).await
+        let at = call.body_selection;
+        self.request(call)?.resolve_conflicts(at, choice).await
     }
 
     /// Shows how a command of [`workflow`] has ended.

@@ -1,5 +1,5 @@
-//! The server definitions: the built-in ones, overridden by the user's `tools/lsp.toml` and then by
-//! a project's settings.
+//! The server definitions: the built-in ones, overridden by packages, then by the user's
+//! `tools/lsp.toml`, and then by a project's settings.
 
 mod settings;
 
@@ -53,7 +53,11 @@ struct Definition {
 }
 
 /// Returns all servers, including disabled ones. The user's are in the order of the file.
-pub fn parse(user: &str, project: &str) -> Result<Vec<Rc<ServerConfig>>, String> {
+pub fn parse(
+    packaged: &[String],
+    user: &str,
+    project: &str,
+) -> Result<Vec<Rc<ServerConfig>>, String> {
     let built_in = tables(BUILT_IN, |_| "servers.toml".into())?;
     let mut definitions = Vec::from_iter(built_in.iter().map(|(name, table, _)| Definition {
         name: name.clone(),
@@ -66,7 +70,11 @@ pub fn parse(user: &str, project: &str) -> Result<Vec<Rc<ServerConfig>>, String>
         let line = before.filter(|byte| *byte == b'\n').count() + 1;
         format!("tools/lsp.toml: line {line}")
     };
-    let mut overrides = tables(user, in_user_file)?;
+    let mut overrides = Vec::new();
+    for text in packaged {
+        overrides.extend(tables(text, |_| "a package's server".into())?);
+    }
+    overrides.extend(tables(user, in_user_file)?);
     overrides.extend(tables(project, |_| ".apex/settings.toml".into())?);
     for (name, table, origin) in overrides {
         let position = definitions.iter().position(|known| known.name == name);

@@ -16,6 +16,7 @@ pub mod freshness;
 pub mod highlights;
 pub mod hints;
 pub mod hover;
+pub mod lenses;
 pub mod moves;
 pub mod navigation;
 pub mod questions;

@@ -21,6 +21,8 @@ mod workspace;
 
 mod features;
 
+mod doctor;
+
 mod tool;
 
 apex_sdk::export_tool!(tool::Lsp);

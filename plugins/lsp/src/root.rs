@@ -158,7 +158,7 @@ mod tests {
     /// Checks the root of a file in `/p/a/b/src`, in the project `/p`.
     #[track_caller]
     fn check(server: &str, files: &[&str], expected: &str) {
-        let servers = config::parse("", "").unwrap();
+        let servers = config::parse(&[], "", "").unwrap();
         let server = servers.iter().find(|it| it.name.starts_with(server));
         let root = find(&files, &server.unwrap().roots, "/p", "/p/a/b/src");
         assert_eq!(root, expected);

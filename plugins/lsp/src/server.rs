@@ -101,7 +101,7 @@ pub struct Server {
     pub touched_at: Cell<Instant>,
     /// Whether it is down because the user has withdrawn the project's trust.
     pub lacks_trust: Cell<bool>,
-    /// How often it has asked for its inlay hints to be fetched again.
+    /// How often it has asked for its inlay hints or code lenses to be fetched again.
     pub hint_refresh_count: Cell<u64>,
     /// How often it has been asked for completions.
     pub listing_count: Cell<u64>,

@@ -10,12 +10,14 @@ use lsp_types::request::{
     Request as _,
 };
 
+use crate::doctor;
 use crate::features::calls::{self, Direction};
 use crate::features::completion::{self, Completer};
 use crate::features::format::{self, FormatOnPut};
 use crate::features::highlights::Highlights;
 use crate::features::hints::{self, Hints};
 use crate::features::hover::{self, PointerHovers};
+use crate::features::lenses::Lenses;
 use crate::features::moves::Moves;
 use crate::features::navigation::find;
 use crate::features::signature::Signatures;
@@ -37,6 +39,7 @@ pub struct Lsp {
     indicator: Indicator,
     switches: Switchboard,
     hints: Hints,
+    lenses: Lenses,
     highlights: Highlights,
     pointer_hovers: PointerHovers,
     moves: Moves,
@@ -91,6 +94,9 @@ impl Tool for Lsp {
     fn command(&mut self, call: Call) -> Result<Progress> {
         if let ("Lsp", Some(json)) = (call.name(), call.arguments().strip_prefix("query ")) {
             return query::run(call.clone(), json, &self.workspace);
+        }
+        if let ("Lsp", Some(title)) = (call.name(), call.arguments().strip_prefix("lens ")) {
+            return self.lenses.run(call.clone(), title, &mut self.workspace);
         }
         if call.name() == "Lsp" {
             return status::run(&call, &mut self.workspace).map(|()| Progress::Done);
@@ -192,12 +198,17 @@ impl Tool for Lsp {
         self.indicator.update(&self.workspace);
         logged(self.format_on_put.update(&self.workspace));
         self.hints.update(&self.workspace, &mut self.switches);
+        self.lenses.update(&self.workspace, &mut self.switches);
         logged(self.highlights.update(&self.workspace, &mut self.switches));
         Ok(())
     }
 
     fn answer(&mut self, call: ServiceCall) -> Result<String> {
-        self.moves.defer(&call)
+        match call.name.as_str() {
+            doctor::SERVICE => doctor::checks(&call.request),
+            doctor::READER => doctor::read(&call.request),
+            _ => self.moves.defer(&call),
+        }
     }
 
     fn before_put(&mut self, put: u64, buffer: BufferId) -> Result<Progress> {

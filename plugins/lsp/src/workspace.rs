@@ -23,7 +23,7 @@ use apex_sdk::{
 };
 
 use self::choice::Choice;
-use self::definitions::Definitions;
+pub use self::definitions::Definitions;
 use self::library::Owner;
 use self::pool::Pool;
 use self::search::Search;
@@ -77,6 +77,16 @@ impl Workspace {
         let is_passed_over = |server: &Server| server.has_failed_to_start.get() && server.is_idle();
         self.restart(|server| changed.contains(&server.config.name) || is_passed_over(server));
         Ok(())
+    }
+
+    /// Applies the servers of packages, if those have changed.
+    fn follow_packages(&mut self) {
+        if let Some(mistakes) = self.definitions.read_packages() {
+            logged(self.configure());
+            for mistake in mistakes {
+                self.warnings.add(Level::Warning, &mistake);
+            }
+        }
     }
 
     /// Stops and forgets servers. Those that an open buffer needs start again.
@@ -235,6 +245,7 @@ impl Workspace {
 
     /// A patient caller can wait for a server that is starting, in case the buffer can share it.
     fn refresh(&mut self, buffer: BufferId, is_patient: bool) -> Result<Served> {
+        self.follow_packages();
         self.waiting.remove(&buffer);
         self.assign(buffer, is_patient).inspect_err(|error| {
             if error.kind() == ErrorKind::Retry {

@@ -4,10 +4,10 @@
  * Which outlines there are is seen, not remembered: the text `NAME` has one as long as there is a
  * window `NAME+Outline`. So they go on after a restart of the tool, and end when they are closed.
  */
-import { done, log } from 'apex:tool/desk@1.5.0';
-import { propose } from 'apex:tool/proposals@1.5.0';
-import { buffers, read, windows } from 'apex:tool/session@1.5.0';
-import { set as setTimer } from 'apex:tool/timers@1.5.0';
+import { done, log } from 'apex:tool/desk@1.6.0';
+import { propose } from 'apex:tool/proposals@1.6.0';
+import { buffers, read, windows } from 'apex:tool/session@1.6.0';
+import { set as setTimer } from 'apex:tool/timers@1.6.0';
 
 import { Outline, list } from './outline.js';
 

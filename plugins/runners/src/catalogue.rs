@@ -72,6 +72,10 @@ impl Runners {
         Ok(Self(runners))
     }
 
+    pub fn iter(&self) -> impl Iterator<Item = &Runner> {
+        self.0.iter().map(Rc::as_ref)
+    }
+
     /// Gives a package the current definition of its runner, if that still exists.
     pub fn refresh(&self, package: &mut Package) {
         if let Some(runner) = self.0.iter().find(|it| it.name == package.runner.name) {

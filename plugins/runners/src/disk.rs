@@ -87,10 +87,12 @@ pub fn parent(path: &str) -> &str {
     path.rsplit_once('/').map_or("", |it| it.0)
 }
 
-/// Returns a directory and those above it. A tool can read only those in a project.
+/// Returns a directory and those above it. A tool can read only those in a project, so a unit test
+/// must not see what others have left in the temporary directory.
 pub fn ancestors(directory: &str) -> impl Iterator<Item = &str> {
     let all = std::iter::successors(Some(directory), |it| Some(parent(it)));
-    all.take_while(|it| !it.is_empty())
+    let is_outside = |it: &str| !IS_TOOL && std::path::Path::new(it) == std::env::temp_dir();
+    all.take_while(move |it| !it.is_empty() && !is_outside(it))
 }
 
 /// Returns the rest of a path that is inside a directory.

@@ -20,6 +20,8 @@ mod trust;
 
 mod definitions;
 
+pub mod doctor;
+
 pub mod environment;
 
 pub mod shell;

@@ -15,6 +15,12 @@ mod imports;
 mod native;
 
 #[cfg(target_family = "wasm")]
+mod crypto;
+
+#[cfg(target_family = "wasm")]
+mod files;
+
+#[cfg(target_family = "wasm")]
 mod time_zone;
 
 #[cfg(target_family = "wasm")]

@@ -1,12 +1,12 @@
-//! The modules that a script can import: the SDK as `apex`, and each interface as
-//! `apex:tool/NAME@VERSION`. A script has no access to other files, so its hash covers its code.
+//! The modules that a script can import: the SDK as `apex`, a few of Node.js, and each interface as
+//! `apex:tool/NAME@VERSION`. A script cannot import other files, so its hash covers its code.
 
 use rquickjs::function::Rest;
 use rquickjs::loader::{ImportAttributes, Loader, Resolver};
 use rquickjs::{Ctx, Exception, Function, Module, Object, Result, Value};
 
 use crate::imports::{Call, IMPORTS, Import};
-use crate::native;
+use crate::{crypto, files, native};
 
 /// The prefix of the built-in modules. `sdk/errors.js` skips stack frames that start with it.
 const PREFIX: &str = "apex:";
@@ -32,13 +32,16 @@ impl Resolver for Modules {
         }
         match name.split_once("@1.") {
             None if name == "apex" => Ok(format!("{PREFIX}sdk/index.js")),
+            None if name == "node:crypto" => Ok(format!("{PREFIX}web/node-crypto.js")),
+            None if name == "node:fs" => Ok(format!("{PREFIX}web/node-fs.js")),
+            None if name == "node:fs/promises" => Ok(format!("{PREFIX}web/node-fs-promises.js")),
             // Each version only adds to the previous one.
             Some((module, _)) if functions(module).is_some() => Ok(module.to_owned()),
             _ => Err(Exception::throw_reference(
                 ctx,
                 &format!(
                     "cannot import {name:?}: a one-file tool can import only \"apex\" and \
-                     interfaces such as \"apex:tool/session@1.5.0\"; bundle other modules into it"
+                     interfaces such as \"apex:tool/session@1.6.0\"; bundle other modules into it"
                 ),
             )),
         }
@@ -105,7 +108,8 @@ pub fn install_engine<'js>(ctx: &Ctx<'js>) -> Result<()> {
             &format!("export * from './{file}';"),
         )
     };
-    let engine = bind(ctx, native::FUNCTIONS)?;
+    let functions = [native::FUNCTIONS, crypto::FUNCTIONS, files::FUNCTIONS];
+    let engine = bind(ctx, &functions.concat())?;
     engine.set("load", Function::new(ctx.clone(), load)?)?;
     ctx.globals().prop("apex:engine", engine)
 }

@@ -1,10 +1,11 @@
-//! The functions behind encodings and URLs, which JavaScript would do too slowly or not by the
-//! standards. `sdk/text.js` has their types.
+//! The functions behind encodings, URLs and `Intl`, which JavaScript would do too slowly or not by
+//! the standards. `sdk/text.js` has their types.
 
 use std::cell::RefCell;
 
 use encoding_rs::{Decoder, DecoderResult, Encoding};
 use rquickjs::{Ctx, Function, Object, Value};
+use unicode_segmentation::UnicodeSegmentation as _;
 use url::{Url, form_urlencoded, quirks};
 
 use crate::convert::{Convert as _, Converted, Fault};
@@ -21,6 +22,7 @@ pub const FUNCTIONS: &[(&str, Import)] = &[
         call.return_value(String::from_utf8_lossy(&bytes).into_owned())
     }),
     ("decoder", decoder),
+    ("segmentLengths", segment_lengths),
     ("parseUrl", parse_url),
     ("changeUrl", change_url),
     ("parseQuery", |call| {
@@ -78,6 +80,19 @@ fn decode(decoder: &mut Decoder, bytes: &[u8], is_fatal: bool, is_last: bool) ->
             DecoderResult::Malformed(..) => text.push(char::REPLACEMENT_CHARACTER),
         }
     }
+}
+
+/// Returns the length of each segment in UTF-16 units.
+fn segment_lengths<'js>(call: &Call<'js>) -> Converted<Value<'js>> {
+    let text: String = call.argument(0, "text")?;
+    let segments = match call.argument::<String>(1, "granularity")?.as_str() {
+        "grapheme" => Vec::from_iter(text.graphemes(true)),
+        "word" => Vec::from_iter(text.split_word_bounds()),
+        "sentence" => Vec::from_iter(text.split_sentence_bounds()),
+        _ => return Err(Fault::expected("grapheme, word or sentence").within("granularity")),
+    };
+    let lengths = segments.iter().map(|it| it.encode_utf16().count() as u32);
+    call.return_value(Vec::from_iter(lengths))
 }
 
 fn parse_url<'js>(call: &Call<'js>) -> Converted<Value<'js>> {

@@ -30,8 +30,9 @@ pub fn install(runtime: &Runtime, ctx: Ctx<'static>, patience: Duration) {
                 let (ms, stack) = (patience.as_millis(), stack.unwrap_or_default());
                 let innermost = stack.lines().map(str::trim).take(4);
                 let place = Vec::from_iter(innermost).join(", ");
+                // A warning would reach the script that runs a command, which may rightly be slow.
                 log(
-                    Level::Warning,
+                    Level::Info,
                     &format!("still running after {ms} ms, {place}"),
                 );
             }

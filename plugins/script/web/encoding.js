@@ -10,6 +10,17 @@ export function bytesOf(source) {
   throw new TypeError("the bytes must be an ArrayBuffer or a view of one");
 }
 
+/** @param {Uint8Array[]} pieces */
+export function concatenate(pieces) {
+  const bytes = new Uint8Array(pieces.reduce((sum, piece) => sum + piece.length, 0));
+  let offset = 0;
+  for (const piece of pieces) {
+    bytes.set(piece, offset);
+    offset += piece.length;
+  }
+  return bytes;
+}
+
 export class TextEncoder {
   encoding = "utf-8";
 

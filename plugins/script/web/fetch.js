@@ -1,5 +1,5 @@
 // fetch. apex checks the tool's permissions for each request, and so for each redirect.
-import * as streams from "apex:tool/streams@1.5.0";
+import * as streams from "apex:tool/streams@1.6.0";
 
 import { Channel } from "../sdk/channels.js";
 import { payloadOf } from "../sdk/errors.js";

@@ -1,5 +1,5 @@
 // FormData, Headers, Request and Response.
-import { TextDecoder, TextEncoder, bytesOf } from "./encoding.js";
+import { TextDecoder, TextEncoder, bytesOf, concatenate } from "./encoding.js";
 import { Iteration, PairList, pairsOf } from "./pairs.js";
 import { ReadableStream } from "./readable.js";
 import { URL, URLSearchParams } from "./url.js";
@@ -97,15 +97,7 @@ class Message {
   async bytes() {
     if (this.bodyUsed) throw new TypeError("the body has already been read");
     this.bodyUsed = this.body !== null;
-    /** @type {Uint8Array[]} */
-    const pieces = await Array.fromAsync(this.body ?? []);
-    const bytes = new Uint8Array(pieces.reduce((sum, piece) => sum + piece.length, 0));
-    let offset = 0;
-    for (const piece of pieces) {
-      bytes.set(piece, offset);
-      offset += piece.length;
-    }
-    return bytes;
+    return concatenate(await Array.fromAsync(this.body ?? []));
   }
 
   async arrayBuffer() {
@@ -119,6 +111,14 @@ class Message {
   async json() {
     return JSON.parse(await this.text());
   }
+}
+
+/** Returns a copy of a message's body, which leaves the message's own unread. */
+function copyBody(/** @type {Message} */ message) {
+  if (message.bodyUsed) throw new TypeError("the body has already been read");
+  const [own = null, copy = null] = message.body?.tee() ?? [];
+  message.body = own;
+  return copy;
 }
 
 export class Request extends Message {
@@ -135,6 +135,10 @@ export class Request extends Message {
     this.redirect = init?.redirect ?? base.redirect ?? "follow";
     this.signal = init?.signal ?? base.signal ?? new AbortController().signal;
   }
+
+  clone() {
+    return new Request(this, { body: copyBody(this) });
+  }
 }
 
 export class Response extends Message {
@@ -150,5 +154,10 @@ export class Response extends Message {
     this.status = status;
     this.statusText = statusText;
     this.ok = status >= 200 && status < 300;
+  }
+
+  clone() {
+    const { url, redirected } = this;
+    return Object.assign(new Response(copyBody(this), this), { url, redirected });
   }
 }

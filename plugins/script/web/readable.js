@@ -113,6 +113,31 @@ export class ReadableStream {
     return this.#queue.cancel(reason);
   }
 
+  /**
+   * Returns two streams with the same chunks. The one that is read more slowly keeps the rest.
+   * @returns {[ReadableStream, ReadableStream]}
+   */
+  tee() {
+    const reader = this.getReader();
+    /** @type {Set<StreamController<unknown>>} Those that are not cancelled. */
+    const queues = new Set();
+    const pull = () =>
+      reader.read().then(
+        ({ done, value }) => queues.forEach((it) => (done ? it.close() : it.enqueue(value))),
+        (error) => queues.forEach((it) => it.error(error)),
+      );
+    const branch = () => {
+      /** @type {StreamController<unknown>} */
+      let own;
+      const cancel = async (/** @type {unknown} */ reason) => {
+        queues.delete(own);
+        if (queues.size === 0) await reader.cancel(reason);
+      };
+      return new ReadableStream({ start: (queue) => queues.add((own = queue)), pull, cancel });
+    };
+    return [branch(), branch()];
+  }
+
   async *[Symbol.asyncIterator]() {
     const { read, releaseLock } = this.getReader();
     try {

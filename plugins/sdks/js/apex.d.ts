@@ -153,8 +153,8 @@ declare module "apex" {
     decode(bytes: Uint8Array): string;
     /** Proposes changes in the form of wit.d.ts, as one Undo step. */
     propose(
-      ...changes: Array<import("apex:tool/proposals@1.5.0").Change>
-    ): Promise<Array<import("apex:tool/outcomes@1.5.0").Landed>>;
+      ...changes: Array<import("apex:tool/proposals@1.6.0").Change>
+    ): Promise<Array<import("apex:tool/outcomes@1.6.0").Landed>>;
     /**
      * Waits for a request that a function in wit.d.ts has started. If the interface `answers` has
      * its result, read that before you await anything else.
@@ -162,7 +162,7 @@ declare module "apex" {
     finished(
       request: bigint,
       onItems?: (items: any[]) => unknown,
-    ): Promise<import("apex:tool/responses@1.5.0").Response>;
+    ): Promise<import("apex:tool/responses@1.6.0").Response>;
   }
 
   /** The events of `apex.on`. Those about buffers need `shard.follow`. */
@@ -220,7 +220,7 @@ declare module "apex" {
      * Any event in the form of wit.d.ts, before the event above that it causes. This follows
      * nothing by itself, so name the sources with `apex.follow`.
      */
-    entry(entry: import("apex:tool/types@1.5.0").Entry): unknown;
+    entry(entry: import("apex:tool/types@1.6.0").Entry): unknown;
   }
 
   /** One run of a command. */
@@ -236,7 +236,7 @@ declare module "apex" {
     readonly buffer: Buffer;
     /** The primary selection when the command was run. */
     readonly selection: Range;
-    /** The executed text, or the line of a gutter click. */
+    /** The executed text, the range of a button, or the line of a gutter click. */
     readonly at: Range;
     /** The id of the current row, if the command was run in one of the tool's panels. */
     readonly row: string | undefined;
@@ -319,6 +319,16 @@ declare module "apex" {
     start: number;
     end: number;
     text: string;
+    /** "typing" covers whatever a user changes by hand. The `edit` event always sets it. */
+    cause?: "typing" | "undo" | "redo" | "tool" | "load";
+  }
+
+  export interface EditOptions {
+    /**
+     * A change from this buffer's `edit` event, whose Undo step the edit becomes a part of. The
+     * edit fails if that step has been undone.
+     */
+    joins?: Change;
   }
 
   export interface Selection extends Range {
@@ -409,7 +419,7 @@ declare module "apex" {
     /** Replaces a range. Fails if the user has changed the same text since its version. */
     replace(range: Range, text: string): Promise<void>;
     /** Replaces ranges that do not overlap, as one Undo step. */
-    edit(edits: Edit[]): Promise<void>;
+    edit(edits: Edit[], options?: EditOptions): Promise<void>;
     /**
      * Replaces all text, but keeps what was typed since the handler last read all of it, or else
      * fails. With a `version`, it fails if the buffer has changed since.
@@ -423,6 +433,17 @@ declare module "apex" {
     decorate(layer: string, items: Decoration[], within?: Range): void;
     /** Like `decorate`, with more options. */
     draw(layer: string, items: Decoration[], options?: DrawOptions): void;
+    /** Replaces a layer with buttons and quick fixes. */
+    setButtons(layer: string, buttons: Button[]): void;
+  }
+
+  /** A label that the user can click, or choose from a list. It acts on its range. */
+  export interface Button extends Range {
+    label: string;
+    /** One of the tool's commands, with any arguments. It finds the range in `call.at`. */
+    command: string;
+    /** The default is "above". A "quick-fix" appears only in the list of quick fixes. */
+    place?: "above" | "line-end" | "quick-fix";
   }
 
   export interface DrawOptions {
@@ -854,20 +875,20 @@ declare module "apex" {
   export type Awaitable<T> = T | Promise<T>;
 
   // The exports of the component, which a compiled tool passes on with `export * from "apex"`.
-  export const alarms: import("apex:tool/alarms@1.5.0").Exports;
-  export const children: import("apex:tool/children@1.5.0").Exports;
-  export const commands: import("apex:tool/commands@1.5.0").Exports;
-  export const follower: import("apex:tool/follower@1.5.0").Exports;
-  export const highlighter: import("apex:tool/highlighter@1.5.0").Exports;
-  export const httpResponses: import("apex:tool/http-responses@1.5.0").Exports;
-  export const lifecycle: import("apex:tool/lifecycle@1.5.0").Exports;
-  export const outcomes: import("apex:tool/outcomes@1.5.0").Exports;
-  export const overlayEvents: import("apex:tool/overlay-events@1.5.0").Exports;
-  export const plumber: import("apex:tool/plumber@1.5.0").Exports;
-  export const responses: import("apex:tool/responses@1.5.0").Exports;
-  export const saveHook: import("apex:tool/save-hook@1.5.0").Exports;
-  export const serviceProvider: import("apex:tool/service-provider@1.5.0").Exports;
-  export const transfer: import("apex:tool/transfer@1.5.0").Exports;
+  export const alarms: import("apex:tool/alarms@1.6.0").Exports;
+  export const children: import("apex:tool/children@1.6.0").Exports;
+  export const commands: import("apex:tool/commands@1.6.0").Exports;
+  export const follower: import("apex:tool/follower@1.6.0").Exports;
+  export const highlighter: import("apex:tool/highlighter@1.6.0").Exports;
+  export const httpResponses: import("apex:tool/http-responses@1.6.0").Exports;
+  export const lifecycle: import("apex:tool/lifecycle@1.6.0").Exports;
+  export const outcomes: import("apex:tool/outcomes@1.6.0").Exports;
+  export const overlayEvents: import("apex:tool/overlay-events@1.6.0").Exports;
+  export const plumber: import("apex:tool/plumber@1.6.0").Exports;
+  export const responses: import("apex:tool/responses@1.6.0").Exports;
+  export const saveHook: import("apex:tool/save-hook@1.6.0").Exports;
+  export const serviceProvider: import("apex:tool/service-provider@1.6.0").Exports;
+  export const transfer: import("apex:tool/transfer@1.6.0").Exports;
 }
 
 /** Writes to the tool's log, which `apex tool log NAME` prints. */

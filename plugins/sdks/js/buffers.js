@@ -1,24 +1,25 @@
 // Buffers and windows as objects, with positions as plain numbers.
-import * as decorations from "apex:tool/decorations@1.5.0";
-import * as drawing from "apex:tool/drawing@1.5.0";
-import * as editor from "apex:tool/editor@1.5.0";
-import * as overlays from "apex:tool/overlays@1.5.0";
-import * as positions from "apex:tool/positions@1.5.0";
-import * as project from "apex:tool/project@1.5.0";
-import * as repository from "apex:tool/repository@1.5.0";
-import * as session from "apex:tool/session@1.5.0";
-import * as viewports from "apex:tool/viewports@1.5.0";
+import * as decorations from "apex:tool/decorations@1.6.0";
+import * as drawing from "apex:tool/drawing@1.6.0";
+import * as editor from "apex:tool/editor@1.6.0";
+import * as overlays from "apex:tool/overlays@1.6.0";
+import * as positions from "apex:tool/positions@1.6.0";
+import * as project from "apex:tool/project@1.6.0";
+import * as proposals from "apex:tool/proposals@1.6.0";
+import * as repository from "apex:tool/repository@1.6.0";
+import * as session from "apex:tool/session@1.6.0";
+import * as viewports from "apex:tool/viewports@1.6.0";
 
 import { basisOf, noteReplaced, noteSeen } from "./basis.js";
 import { Code, fail, refusal } from "./errors.js";
 import { checkFields, explainMissing } from "./names.js";
-import { finished, propose } from "./requests.js";
+import { decided, finished, propose } from "./requests.js";
 import { currentTask } from "./tasks.js";
 import { Snapshot, difference } from "./text.js";
-import { track } from "./tracking.js";
+import { groupOf, track } from "./tracking.js";
 
 /** @import * as apex from "apex" */
-/** @import { Span } from "apex:tool/types@1.5.0" */
+/** @import { Span } from "apex:tool/types@1.6.0" */
 
 /** This many code points never exceed the 1 MiB that one read returns. */
 const READ_LENGTH = 1n << 18n;
@@ -270,8 +271,13 @@ export class Buffer {
     return own.map(({ at }) => rangeOf(at, this.#see().version));
   }
 
-  /** @param {apex.Edit[]} edits */
-  async edit(edits) {
+  /**
+   * @param {apex.Edit[]} edits
+   * @param {apex.EditOptions} options
+   */
+  async edit(edits, options = {}) {
+    checkFields("the options of edit", options, ["joins"]);
+    const { joins } = options;
     // An edit without effect would still mark the buffer as modified.
     const effective = edits.filter(({ start, end, text }) => start !== end || text !== "");
     if (effective.length === 0) return;
@@ -283,7 +289,10 @@ export class Buffer {
     const basis = basisOf(this.id);
     const edit = { buffer: this.id, base: BigInt(base), splices };
     try {
-      const version = await this.#change({ tag: "edit", val: edit });
+      const proposal = joins
+        ? proposals.react(groupOf(joins), edit)
+        : proposals.propose([{ tag: "edit", val: edit }]);
+      const version = await this.#landed(proposal);
       basis?.noteEdit(base, sorted, version);
     } finally {
       if (basis) basis.isSpent = true;
@@ -291,13 +300,13 @@ export class Buffer {
   }
 
   /**
-   * Makes one edit and returns its version. The task then works from that, unless another edit
-   * came between.
-   * @param {import("apex:tool/proposals@1.5.0").Change} change
+   * Waits for one edit and returns its version. The task then works from that, unless another
+   * edit came between.
+   * @param {bigint} proposal
    */
-  async #change(change) {
+  async #landed(proposal) {
     const task = currentTask();
-    const [landed] = await propose(change);
+    const [landed] = await decided(proposal);
     const version = Number(landed.version);
     if (task.versions.get(this.id) === version - 1) task.versions.set(this.id, version);
     if (task.lastRead?.id === this.id) task.lastRead = undefined;
@@ -323,7 +332,8 @@ export class Buffer {
     if (text === old) return;
     if (version !== undefined || base === this.version) {
       const val = { buffer: this.id, base: BigInt(base), text };
-      return noteReplaced(this.id, await this.#change({ tag: "replace", val }));
+      const proposal = proposals.propose([{ tag: "replace", val }]);
+      return noteReplaced(this.id, await this.#landed(proposal));
     }
 
     const snapshot = old === undefined ? undefined : new Snapshot(old, 0, base);
@@ -405,6 +415,22 @@ export class Buffer {
     const base = BigInt(baseOf(this, within ? [within, ...items] : items, "drawing"));
     const range = within ? spanOf(within) : null;
     drawing.set(this.id, base, layer, { within: range, ui, priority }, styles, converted);
+  }
+
+  /**
+   * @param {string} layer
+   * @param {apex.Button[]} buttons
+   */
+  setButtons(layer, buttons) {
+    if (typeof layer !== "string" || !Array.isArray(buttons)) {
+      throw new TypeError('setButtons takes a layer\'s name and an array, as in ("fixes", all)');
+    }
+    if (buttons.length === 0) return decorations.clear(this.id, layer);
+    const converted = buttons.map((button) => {
+      const { place = "above", label, command } = button;
+      return { at: spanOf(button), place, label, command };
+    });
+    decorations.setButtons(this.id, BigInt(baseOf(this, buttons, "drawing")), layer, converted);
   }
 }
 

@@ -1,6 +1,6 @@
 // The bytes to and from a program, a connection or an HTTP response.
-import * as process from "apex:tool/process@1.5.0";
-import * as streams from "apex:tool/streams@1.5.0";
+import * as process from "apex:tool/process@1.6.0";
+import * as streams from "apex:tool/streams@1.6.0";
 
 import { Code, guarded, refusal } from "./errors.js";
 import { inheriting } from "./tasks.js";
@@ -157,7 +157,7 @@ export class Channel {
   }
 }
 
-/** @type {import("apex:tool/children@1.5.0").Exports} */
+/** @type {import("apex:tool/children@1.6.0").Exports} */
 export const children = {
   output: (id, channel, bytes) => running.get(id)?.onOutput(channel, bytes),
   writable: (id) => running.get(id)?.onWritable(),

@@ -1,13 +1,13 @@
 // Commands and lookups as functions. One that returns a promise runs until that settles.
-import * as comparisons from "apex:tool/comparisons@1.5.0";
-import * as desk from "apex:tool/desk@1.5.0";
-import * as editor from "apex:tool/editor@1.5.0";
-import * as input from "apex:tool/input@1.5.0";
-import * as keymaps from "apex:tool/keymaps@1.5.0";
-import * as overlays from "apex:tool/overlays@1.5.0";
-import * as panels from "apex:tool/panels@1.5.0";
-import * as selections from "apex:tool/selections@1.5.0";
-import * as viewports from "apex:tool/viewports@1.5.0";
+import * as comparisons from "apex:tool/comparisons@1.6.0";
+import * as desk from "apex:tool/desk@1.6.0";
+import * as editor from "apex:tool/editor@1.6.0";
+import * as input from "apex:tool/input@1.6.0";
+import * as keymaps from "apex:tool/keymaps@1.6.0";
+import * as overlays from "apex:tool/overlays@1.6.0";
+import * as panels from "apex:tool/panels@1.6.0";
+import * as selections from "apex:tool/selections@1.6.0";
+import * as viewports from "apex:tool/viewports@1.6.0";
 
 import { noteSeen } from "./basis.js";
 import { Window, baseOf, rangeOf, spanOf } from "./buffers.js";
@@ -19,7 +19,7 @@ import { whenStarted } from "./requests.js";
 import { currentTask } from "./tasks.js";
 
 /** @import * as apex from "apex" */
-/** @import { Executed } from "apex:tool/types@1.5.0" */
+/** @import { Executed } from "apex:tool/types@1.6.0" */
 
 /** @type {Map<string, {summary: string, run(call: apex.Call): unknown, prompts?: boolean}>} */
 const declared = new Map();
@@ -229,7 +229,7 @@ export function onLook(pattern, handler) {
   whenStarted(() => desk.addRule(0n, pattern, port));
 }
 
-/** @type {import("apex:tool/commands@1.5.0").Exports} */
+/** @type {import("apex:tool/commands@1.6.0").Exports} */
 export const commands = {
   listCommands() {
     areListed = true;
@@ -251,7 +251,7 @@ export const commands = {
   },
 };
 
-/** @type {import("apex:tool/plumber@1.5.0").Exports} */
+/** @type {import("apex:tool/plumber@1.6.0").Exports} */
 export const plumber = {
   plumb(port, { text, window }) {
     const result = throwingRecord(() => lookups[Number(port)]?.(text, new Window(window)) ?? true);

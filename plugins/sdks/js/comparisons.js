@@ -1,5 +1,5 @@
 // Comparisons of two texts.
-import * as comparisons from "apex:tool/comparisons@1.5.0";
+import * as comparisons from "apex:tool/comparisons@1.6.0";
 
 import { checkCommand } from "./commands.js";
 import { Code, payloadOf } from "./errors.js";

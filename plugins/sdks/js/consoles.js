@@ -1,6 +1,6 @@
 // Consoles and questions.
-import * as consoles from "apex:tool/consoles@1.5.0";
-import * as questions from "apex:tool/questions@1.5.0";
+import * as consoles from "apex:tool/consoles@1.6.0";
+import * as questions from "apex:tool/questions@1.6.0";
 
 import { guarded } from "./errors.js";
 import { checkFields, explainMissing } from "./names.js";

@@ -1,9 +1,9 @@
 // Describes errors by the tool's own file and line.
-import * as desk from "apex:tool/desk@1.5.0";
+import * as desk from "apex:tool/desk@1.6.0";
 
 import { runTask } from "./tasks.js";
 
-/** @typedef {import("apex:tool/types@1.5.0").Error} ErrorRecord */
+/** @typedef {import("apex:tool/types@1.6.0").Error} ErrorRecord */
 
 export const Level = { debug: 1, info: 2, warning: 3, error: 4 };
 export const Code = {
@@ -157,7 +157,7 @@ function describe(error) {
 function placesOf(error) {
   const frames = error instanceof Error ? String(error.stack).split("\n") : [];
   return frames
-    .flatMap((frame) => /^\s*at (?:[^(/]* \()?(.+:\d+:\d+)\)?$/.exec(frame)?.[1] ?? [])
+    .flatMap((frame) => /^\s*at (?:[^(/][^(]* \()?(.+:\d+:\d+)\)?$/.exec(frame)?.[1] ?? [])
     .filter((place) => !place.startsWith("apex:"))
     .slice(0, FRAME_COUNT_MAX);
 }

@@ -1,8 +1,8 @@
 // The tool's start and stop, the events of the buffers that it follows, and its save hook.
-import * as diagnostics from "apex:tool/diagnostics@1.5.0";
-import * as editor from "apex:tool/editor@1.5.0";
-import * as session from "apex:tool/session@1.5.0";
-import * as viewports from "apex:tool/viewports@1.5.0";
+import * as diagnostics from "apex:tool/diagnostics@1.6.0";
+import * as editor from "apex:tool/editor@1.6.0";
+import * as session from "apex:tool/session@1.6.0";
+import * as viewports from "apex:tool/viewports@1.6.0";
 
 import { noteSeen } from "./basis.js";
 import { Window, bufferOf, forgetBuffer } from "./buffers.js";
@@ -14,7 +14,7 @@ import { currentTask, inheriting, runTask } from "./tasks.js";
 import { advance, changesOf, releaseAll, settle } from "./tracking.js";
 
 /** @import * as apex from "apex" */
-/** @import { Edited, Entry } from "apex:tool/types@1.5.0" */
+/** @import { Edited, Entry } from "apex:tool/types@1.6.0" */
 
 /** Each event, and the shards that it comes from unless the tool names others. */
 const SOURCES = new Map([
@@ -95,7 +95,7 @@ export function beforeSave(handler, { order = 150, timeout = 1000 } = {}) {
   whenStarted(() => editor.hookPut(order, timeout));
 }
 
-/** @type {import("apex:tool/lifecycle@1.5.0").Exports} */
+/** @type {import("apex:tool/lifecycle@1.6.0").Exports} */
 export const lifecycle = {
   start() {
     throwingRecord(runDeferred);
@@ -106,7 +106,7 @@ export const lifecycle = {
   stop: () => emit("stop"),
 };
 
-/** @type {import("apex:tool/follower@1.5.0").Exports} */
+/** @type {import("apex:tool/follower@1.6.0").Exports} */
 export const follower = { apply: receive };
 
 /**
@@ -194,7 +194,7 @@ function emitIfOpen(name, window) {
   if (session.window(window)) emit(name, new Window(window));
 }
 
-/** @param {import("apex:tool/types@1.5.0").Event} event */
+/** @param {import("apex:tool/types@1.6.0").Event} event */
 function closedBy({ tag, val }) {
   return tag === "opened" && val.window === 0n ? val.buffer : undefined;
 }
@@ -205,7 +205,7 @@ function bufferIn(shard) {
   return kind === "buffer" ? [BigInt(id)] : [];
 }
 
-/** @type {import("apex:tool/save-hook@1.5.0").Exports} */
+/** @type {import("apex:tool/save-hook@1.6.0").Exports} */
 export const saveHook = {
   beforePut(put, buffer) {
     const run = async () => saveHandler?.(bufferOf(buffer));
@@ -216,7 +216,7 @@ export const saveHook = {
   },
 };
 
-/** @type {import("apex:tool/transfer@1.5.0").Exports} */
+/** @type {import("apex:tool/transfer@1.6.0").Exports} */
 export const transfer = {
   suspend: () => new Uint8Array(),
   resume() {},

@@ -1,6 +1,6 @@
 // The files and directories of a project.
-import * as directories from "apex:tool/directories@1.5.0";
-import * as host from "apex:tool/files@1.5.0";
+import * as directories from "apex:tool/directories@1.6.0";
+import * as host from "apex:tool/files@1.6.0";
 
 import { bufferOf } from "./buffers.js";
 import { report } from "./errors.js";

@@ -1,6 +1,6 @@
 // Defines `console` and the timer functions, which the engine does not have, and adapts `Promise`.
-import * as desk from "apex:tool/desk@1.5.0";
-import * as timers from "apex:tool/timers@1.5.0";
+import * as desk from "apex:tool/desk@1.6.0";
+import * as timers from "apex:tool/timers@1.6.0";
 
 import { Level, format, guarded } from "./errors.js";
 import { inheriting, resuming, withTasks } from "./tasks.js";
@@ -49,7 +49,7 @@ Object.assign(globalThis, {
   },
 });
 
-/** @type {import("apex:tool/alarms@1.5.0").Exports} */
+/** @type {import("apex:tool/alarms@1.6.0").Exports} */
 export const alarms = {
   fired(tag) {
     const timer = pending.get(Number(tag));

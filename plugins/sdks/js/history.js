@@ -1,5 +1,5 @@
 // The earlier versions of files.
-import * as host from "apex:tool/history@1.5.0";
+import * as host from "apex:tool/history@1.6.0";
 
 import { explainMissing } from "./names.js";
 import { finished } from "./requests.js";

@@ -1,5 +1,5 @@
 // Information about the text under the pointer, as a function.
-import * as hovers from "apex:tool/hovers@1.5.0";
+import * as hovers from "apex:tool/hovers@1.6.0";
 
 import { bufferOf, spanOf } from "./buffers.js";
 import { Code, payloadOf } from "./errors.js";

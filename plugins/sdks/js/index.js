@@ -1,13 +1,13 @@
 // The module "apex". `apex.d.ts` documents its default export. The other exports are those of the
 // component, which a compiled tool passes on with `export * from "apex"`.
-import * as config from "apex:tool/config@1.5.0";
-import * as desk from "apex:tool/desk@1.5.0";
-import * as diagnostics from "apex:tool/diagnostics@1.5.0";
-import * as machine from "apex:tool/machine@1.5.0";
-import * as permissions from "apex:tool/permissions@1.5.0";
-import * as proposals from "apex:tool/proposals@1.5.0";
-import * as session from "apex:tool/session@1.5.0";
-import * as status from "apex:tool/status@1.5.0";
+import * as config from "apex:tool/config@1.6.0";
+import * as desk from "apex:tool/desk@1.6.0";
+import * as diagnostics from "apex:tool/diagnostics@1.6.0";
+import * as machine from "apex:tool/machine@1.6.0";
+import * as permissions from "apex:tool/permissions@1.6.0";
+import * as proposals from "apex:tool/proposals@1.6.0";
+import * as session from "apex:tool/session@1.6.0";
+import * as status from "apex:tool/status@1.6.0";
 
 import { noteReplaced } from "./basis.js";
 import { Window, bufferOf } from "./buffers.js";

@@ -1,5 +1,5 @@
 // The keys that commands wait for.
-import * as input from "apex:tool/input@1.5.0";
+import * as input from "apex:tool/input@1.6.0";
 
 /** @type {Map<bigint, (key: string | undefined) => void>} */
 const readers = new Map();

@@ -14,47 +14,47 @@ function emitter(name) {
   return (...values) => receive(() => emit(name, ...values));
 }
 
-/** @type {import("apex:tool/session-events@1.5.0").Exports} */
+/** @type {import("apex:tool/session-events@1.6.0").Exports} */
 export const sessionEvents = {
   attached: emitter("attach"),
   detached: emitter("detach"),
   sessionRenamed: emitter("label"),
 };
 
-/** @type {import("apex:tool/buffer-events@1.5.0").Exports} */
+/** @type {import("apex:tool/buffer-events@1.6.0").Exports} */
 export const bufferEvents = {
   settingChanged: (buffer) => receive((emitFor) => emitFor("settings", buffer)),
   fileRestored: (buffer) => receive((emitFor) => emitFor("restore", buffer)),
 };
 
-/** @type {import("apex:tool/repository-events@1.5.0").Exports} */
+/** @type {import("apex:tool/repository-events@1.6.0").Exports} */
 export const repositoryEvents = {
   repositoryChanged: (buffer) => receive((emitFor) => emitFor("repository", buffer)),
 };
 
-/** @type {import("apex:tool/viewport-events@1.5.0").Exports} */
+/** @type {import("apex:tool/viewport-events@1.6.0").Exports} */
 export const viewportEvents = {
   viewportsChanged: emitter("scroll"),
 };
 
-/** @type {import("apex:tool/diagnostic-events@1.5.0").Exports} */
+/** @type {import("apex:tool/diagnostic-events@1.6.0").Exports} */
 export const diagnosticEvents = {
   diagnosticsChanged: emitter("diagnostics"),
 };
 
-/** @type {import("apex:tool/trust-events@1.5.0").Exports} */
+/** @type {import("apex:tool/trust-events@1.6.0").Exports} */
 export const trustEvents = {
   trustDecided: emitter("trust"),
   accessDecided: emitter("access"),
 };
 
-/** @type {import("apex:tool/input-events@1.5.0").Exports} */
+/** @type {import("apex:tool/input-events@1.6.0").Exports} */
 export const inputEvents = {
   keyRead: (call, key) => receive(() => giveKey(call, key ?? undefined)),
   modeEnded: emitter("leave"),
 };
 
-/** @type {import("apex:tool/console-events@1.5.0").Exports} */
+/** @type {import("apex:tool/console-events@1.6.0").Exports} */
 export const consoleEvents = {
   messageSent(name, text) {
     receive(() => {
@@ -64,29 +64,29 @@ export const consoleEvents = {
   },
 };
 
-/** @type {import("apex:tool/question-events@1.5.0").Exports} */
+/** @type {import("apex:tool/question-events@1.6.0").Exports} */
 export const questionEvents = {
   answered: (question, choice) => receive(() => settleQuestion(question, choice)),
 };
 
-/** @type {import("apex:tool/completion-events@1.5.0").Exports} */
+/** @type {import("apex:tool/completion-events@1.6.0").Exports} */
 export const completionEvents = {
   completionAccepted: emitter("accept"),
 };
 
-/** @type {import("apex:tool/hover-events@1.5.0").Exports} */
+/** @type {import("apex:tool/hover-events@1.6.0").Exports} */
 export const hoverEvents = {
   hoverRequested(request, buffer, _version, position) {
     receive(() => answerHover(request, buffer, position));
   },
 };
 
-/** @type {import("apex:tool/service-events@1.5.0").Exports} */
+/** @type {import("apex:tool/service-events@1.6.0").Exports} */
 export const serviceEvents = {
   deferred: () => receive(answerDeferred),
 };
 
-/** @type {import("apex:tool/resource-events@1.5.0").Exports} */
+/** @type {import("apex:tool/resource-events@1.6.0").Exports} */
 export const resourceEvents = {
   memoryRequested: emitter("memory"),
 };

@@ -1,7 +1,7 @@
 // Prompts and pickers as promises, and completions as a function.
-import * as overlays from "apex:tool/overlays@1.5.0";
-import * as prompts from "apex:tool/prompts@1.5.0";
-import * as questions from "apex:tool/questions@1.5.0";
+import * as overlays from "apex:tool/overlays@1.6.0";
+import * as prompts from "apex:tool/prompts@1.6.0";
+import * as questions from "apex:tool/questions@1.6.0";
 
 import { Window, bufferOf, spanOf } from "./buffers.js";
 import { Code, guarded, payloadOf, toRecord } from "./errors.js";
@@ -136,7 +136,7 @@ function completionOf(completion) {
   return { label, kind, detail, documentation, filter: "", replace, text, snippet, extra: [] };
 }
 
-/** @param {import("apex:tool/overlay-events@1.5.0").CompletionRequest} request */
+/** @param {import("apex:tool/overlay-events@1.6.0").CompletionRequest} request */
 async function complete({ id, window, buffer, position, trigger }) {
   /** @type {overlays.Completion[]} */
   let items = [];
@@ -162,7 +162,7 @@ function answer(request, items) {
   }
 }
 
-/** @type {import("apex:tool/overlay-events@1.5.0").Exports} */
+/** @type {import("apex:tool/overlay-events@1.6.0").Exports} */
 export const overlayEvents = {
   queryChanged(id, generation, query) {
     const filled = runTask(() => fill(id, generation, query));

@@ -1,8 +1,8 @@
 // Panels and keymaps.
-import * as comparisons from "apex:tool/comparisons@1.5.0";
-import * as input from "apex:tool/input@1.5.0";
-import * as keymaps from "apex:tool/keymaps@1.5.0";
-import * as panels from "apex:tool/panels@1.5.0";
+import * as comparisons from "apex:tool/comparisons@1.6.0";
+import * as input from "apex:tool/input@1.6.0";
+import * as keymaps from "apex:tool/keymaps@1.6.0";
+import * as panels from "apex:tool/panels@1.6.0";
 
 import { checkCommand } from "./commands.js";
 import { checkFields, codeOf, explainMissing } from "./names.js";

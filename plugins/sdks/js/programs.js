@@ -1,8 +1,8 @@
 // Runs programs: to their end as a promise, as a conversation, or in a terminal.
-import * as process from "apex:tool/process@1.5.0";
-import * as programs from "apex:tool/programs@1.5.0";
-import * as prompts from "apex:tool/prompts@1.5.0";
-import * as terminals from "apex:tool/terminal@1.5.0";
+import * as process from "apex:tool/process@1.6.0";
+import * as programs from "apex:tool/programs@1.6.0";
+import * as prompts from "apex:tool/prompts@1.6.0";
+import * as terminals from "apex:tool/terminal@1.6.0";
 
 import { Channel } from "./channels.js";
 import { decided } from "./requests.js";

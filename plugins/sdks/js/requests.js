@@ -1,13 +1,13 @@
 // Turns proposals and other requests into promises, and defers calls until the tool has started.
-import * as files from "apex:tool/files@1.5.0";
-import * as proposals from "apex:tool/proposals@1.5.0";
+import * as files from "apex:tool/files@1.6.0";
+import * as proposals from "apex:tool/proposals@1.6.0";
 
 import { guarded, refusal } from "./errors.js";
 import { inheriting } from "./tasks.js";
 
 /** @import { ErrorRecord } from "./errors.js" */
-/** @import { Landed } from "apex:tool/outcomes@1.5.0" */
-/** @import { Response } from "apex:tool/responses@1.5.0" */
+/** @import { Landed } from "apex:tool/outcomes@1.6.0" */
+/** @import { Response } from "apex:tool/responses@1.6.0" */
 
 /**
  * The promises that wait for one kind of result, by id.
@@ -79,12 +79,12 @@ function deliver(request, items) {
   guarded(() => listeners.get(request)?.(items));
 }
 
-/** @type {import("apex:tool/outcomes@1.5.0").Exports} */
+/** @type {import("apex:tool/outcomes@1.6.0").Exports} */
 export const outcomes = {
   decided: (id, outcome) => undecided.settle(id, outcome),
 };
 
-/** @type {import("apex:tool/responses@1.5.0").Exports} */
+/** @type {import("apex:tool/responses@1.6.0").Exports} */
 export const responses = {
   listed: deliver,
   matched: deliver,

@@ -1,9 +1,9 @@
 // Calls between tools, HTTP, storage, secrets and highlighting.
-import * as highlighting from "apex:tool/highlighting@1.5.0";
-import * as http from "apex:tool/http@1.5.0";
-import * as secretStore from "apex:tool/secrets@1.5.0";
-import * as services from "apex:tool/services@1.5.0";
-import * as storage from "apex:tool/storage@1.5.0";
+import * as highlighting from "apex:tool/highlighting@1.6.0";
+import * as http from "apex:tool/http@1.6.0";
+import * as secretStore from "apex:tool/secrets@1.6.0";
+import * as services from "apex:tool/services@1.6.0";
+import * as storage from "apex:tool/storage@1.6.0";
 
 import { bufferOf, spanOf } from "./buffers.js";
 import { Code, guarded, payloadOf, throwingRecord, toRecord } from "./errors.js";
@@ -19,7 +19,7 @@ const RETRY_PAUSE = 50;
 const provided = new Map();
 /** @type {(() => Promise<void>) | undefined} The call that has just been deferred. */
 let deferredCall;
-/** @type {Pending<import("apex:tool/http-responses@1.5.0").HttpResponse>} */
+/** @type {Pending<import("apex:tool/http-responses@1.6.0").HttpResponse>} */
 const fetching = new Pending();
 /** @type {Parameters<apex.Apex["onHighlight"]>[0] | undefined} */
 let highlightHandler;
@@ -46,7 +46,7 @@ export async function ask(service, request = null, { buffer, timeout = 2000 } = 
   }
 }
 
-/** @type {import("apex:tool/service-provider@1.5.0").Exports} */
+/** @type {import("apex:tool/service-provider@1.6.0").Exports} */
 export const serviceProvider = {
   answer: ({ name, caller, buffer, request }) =>
     throwingRecord(() => {
@@ -104,7 +104,7 @@ export async function fetch(url, options = {}) {
   };
 }
 
-/** @type {import("apex:tool/http-responses@1.5.0").Exports} */
+/** @type {import("apex:tool/http-responses@1.6.0").Exports} */
 export const httpResponses = {
   received: (request, outcome) => fetching.settle(request, outcome),
 };
@@ -143,10 +143,10 @@ export function onHighlight(handler) {
   whenStarted(() => highlighting.provideHighlighting());
 }
 
-/** @type {import("apex:tool/highlighter@1.5.0").Exports} */
+/** @type {import("apex:tool/highlighter@1.6.0").Exports} */
 export const highlighter = {
   highlight(language, text) {
-    /** @type {import("apex:tool/highlighter@1.5.0").StyledSpan[]} */
+    /** @type {import("apex:tool/highlighter@1.6.0").StyledSpan[]} */
     let spans = [];
     guarded(() => {
       const ranges = highlightHandler?.(language, new Snapshot(text, 0, 0)) ?? [];

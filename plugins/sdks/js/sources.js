@@ -1,6 +1,6 @@
 // The shards that the tool follows: those that its features need, unless it names others.
-import * as permissions from "apex:tool/permissions@1.5.0";
-import * as session from "apex:tool/session@1.5.0";
+import * as permissions from "apex:tool/permissions@1.6.0";
+import * as session from "apex:tool/session@1.6.0";
 
 import { hasStarted, whenStarted } from "./requests.js";
 

@@ -11,6 +11,14 @@
  * @property {(url: string, part: string, value: string) => Record<string, string>} changeUrl
  * @property {(query: string) => string[][]} parseQuery
  * @property {(pairs: string[][]) => string} formatQuery
+ * @property {(text: string, granularity: string) => number[]} segmentLengths
+ * @property {(length: number) => Uint8Array} randomBytes
+ * @property {(hash: string, bytes: Uint8Array) => Uint8Array<ArrayBuffer>} digest
+ * @property {(path: string) => Uint8Array} readFile
+ * @property {(path: string) => Array<[name: string, kind: string]>} readDirectory
+ * @property {(path: string) => string} readLink
+ * @property {(path: string) => [kind: string, size: number, modifiedMs: number]} stat
+ * @property {Engine["stat"]} lstat
  * @property {(file: string) => Record<string, unknown>} load runs a module of `web/`
  * @typedef {{name: string, decode(bytes: Uint8Array, isLast: boolean): string | null}} Decoder
  */

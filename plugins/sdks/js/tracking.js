@@ -1,10 +1,12 @@
 // Ranges that follow their text through edits.
+import * as session from "apex:tool/session@1.6.0";
+
 import { noteSeen } from "./basis.js";
 import { BUFFERS, needSource } from "./sources.js";
 import { Snapshot } from "./text.js";
 
 /** @import * as apex from "apex" */
-/** @import { Edited } from "apex:tool/types@1.5.0" */
+/** @import { Edited } from "apex:tool/types@1.6.0" */
 
 /** @typedef {{start: number, end: number, version: number}} Place */
 
@@ -55,12 +57,33 @@ export function releaseAll(buffer) {
   tracked.delete(buffer);
 }
 
+/** @type {WeakMap<apex.Change, bigint>} The Undo step of each change that a handler has had. */
+const groups = new WeakMap();
+
 /**
- * Returns an edit's splices in an order in which each applies to the result of the one before.
+ * Returns the changes of an edit of the current batch, for a handler.
  * @param {Edited} edited
  * @returns {apex.Change[]}
  */
-export function changesOf({ splices }) {
+export function changesOf(edited) {
+  const cause = session.causeOf(edited.buffer, edited.after);
+  const changes = splicesOf(edited).map((splice) => ({ ...splice, cause }));
+  for (const change of changes) groups.set(change, edited.group);
+  return changes;
+}
+
+/** @param {apex.Change} change */
+export function groupOf(change) {
+  const group = groups.get(change);
+  if (group === undefined) throw new TypeError("`joins` must be a change from the edit event");
+  return group;
+}
+
+/**
+ * Returns an edit's splices in an order in which each applies to the result of the one before.
+ * @param {Edited} edited
+ */
+function splicesOf({ splices }) {
   const descending = splices.toReversed();
   return descending.map(({ at, text }) => ({ start: Number(at.q0), end: Number(at.q1), text }));
 }
@@ -73,7 +96,7 @@ export function changesOf({ splices }) {
 export function advance(buffer, edited) {
   const ranges = tracked.get(buffer);
   if (!ranges?.size) return;
-  const changes = changesOf(edited).map(({ start, end, text }) => {
+  const changes = splicesOf(edited).map(({ start, end, text }) => {
     return { removedEnd: end, inserted: new Snapshot(text, start, Number(edited.after)) };
   });
   for (const [range, text] of ranges) {

@@ -1,5 +1,5 @@
 // The text in and around the windows, for tools whose work must not grow with a file's size.
-import * as viewports from "apex:tool/viewports@1.5.0";
+import * as viewports from "apex:tool/viewports@1.6.0";
 
 import { bufferOf, rangeOf } from "./buffers.js";
 import { Snapshot } from "./text.js";

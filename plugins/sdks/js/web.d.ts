@@ -16,6 +16,42 @@ declare class DOMException extends Error {
   constructor(message?: string, name?: string);
 }
 
+type BufferSource = ArrayBuffer | ArrayBufferView;
+type AlgorithmName = string | { name: string };
+declare class CryptoKey {
+  readonly type: string;
+  readonly algorithm: { name: string; hash: { name: string }; length: number };
+  readonly extractable: boolean;
+  readonly usages: string[];
+}
+declare var crypto: {
+  getRandomValues<T extends ArrayBufferView>(array: T): T;
+  randomUUID(): string;
+  /** The hashes are SHA-1, SHA-256, SHA-384 and SHA-512. Keys are for HMAC. */
+  subtle: {
+    digest(hash: AlgorithmName, data: BufferSource): Promise<ArrayBuffer>;
+    importKey(
+      format: "raw",
+      data: BufferSource,
+      algorithm: { name: string; hash: AlgorithmName },
+      extractable: boolean,
+      usages: string[],
+    ): Promise<CryptoKey>;
+    sign(algorithm: AlgorithmName, key: CryptoKey, data: BufferSource): Promise<ArrayBuffer>;
+    verify(
+      algorithm: AlgorithmName,
+      key: CryptoKey,
+      signature: BufferSource,
+      data: BufferSource,
+    ): Promise<boolean>;
+  };
+};
+declare var self: typeof globalThis;
+/** Its values are the same on every machine. */
+declare var navigator: Record<"userAgent" | "platform" | "language", string> & {
+  hardwareConcurrency: number;
+};
+
 type PairsInit = Iterable<readonly string[]> | Record<string, string>;
 interface Pairs extends Iterable<[string, string]> {
   get(name: string): string | null;
@@ -100,6 +136,7 @@ declare class ReadableStream<T = any> {
     releaseLock(): void;
   };
   cancel(reason?: unknown): Promise<void>;
+  tee(): [ReadableStream<T>, ReadableStream<T>];
   [Symbol.asyncIterator](): AsyncIterator<T>;
 }
 
@@ -137,6 +174,7 @@ declare class Request {
   constructor(input: string | URL | Request, init?: RequestInit);
   readonly method: string;
   readonly signal: AbortSignal;
+  clone(): Request;
 }
 interface ResponseInit {
   status?: number;
@@ -150,6 +188,7 @@ declare class Response {
   readonly statusText: string;
   readonly ok: boolean;
   readonly redirected: boolean;
+  clone(): Response;
 }
 /** Needs `net.connect` for the host and port, also for those of redirects. */
 declare function fetch(input: string | URL | Request, init?: RequestInit): Promise<Response>;

@@ -2,7 +2,7 @@
 // A function whose WIT result is an error throws an Error with that record as its `payload`.
 
 /** Records and ids shared by the other interfaces. */
-declare module "apex:tool/types@1.5.0" {
+declare module "apex:tool/types@1.6.0" {
   /**
    * A client of a session: a UI, a command or a tool. Ids start at 1 and are never reused. 0 is
    * the daemon.
@@ -138,7 +138,7 @@ declare module "apex:tool/types@1.5.0" {
     splices: Array<Splice>;
     /** Edits with the same group form one Undo step. 0 if the edit is not part of a group. */
     group: bigint;
-    /** Whether Undo or Redo made this edit. */
+    /** Whether Undo or Redo made this edit. `session.cause-of` tells all causes apart. */
     undo: boolean;
     /** Whether the edit came from an accepted proposal, including one made by this tool. */
     byProposal: boolean;
@@ -286,15 +286,28 @@ declare module "apex:tool/types@1.5.0" {
  * several pieces. Reading a buffer requires the `shard.follow` permission with a scope that
  * matches its name, such as `buffer:*` or `buffer:*.rs`.
  */
-declare module "apex:tool/session@1.5.0" {
-  export type BufferId = import("apex:tool/types@1.5.0").BufferId;
-  export type BufferInfo = import("apex:tool/types@1.5.0").BufferInfo;
-  export type WindowId = import("apex:tool/types@1.5.0").WindowId;
-  export type WindowInfo = import("apex:tool/types@1.5.0").WindowInfo;
-  export type Span = import("apex:tool/types@1.5.0").Span;
-  export type Selection = import("apex:tool/types@1.5.0").Selection;
-  export type Error = import("apex:tool/types@1.5.0").Error;
-  export type AttachmentId = import("apex:tool/types@1.5.0").AttachmentId;
+declare module "apex:tool/session@1.6.0" {
+  export type BufferId = import("apex:tool/types@1.6.0").BufferId;
+  export type BufferInfo = import("apex:tool/types@1.6.0").BufferInfo;
+  export type WindowId = import("apex:tool/types@1.6.0").WindowId;
+  export type WindowInfo = import("apex:tool/types@1.6.0").WindowInfo;
+  export type Span = import("apex:tool/types@1.6.0").Span;
+  export type Selection = import("apex:tool/types@1.6.0").Selection;
+  export type Error = import("apex:tool/types@1.6.0").Error;
+  export type AttachmentId = import("apex:tool/types@1.6.0").AttachmentId;
+  export type Version = import("apex:tool/types@1.6.0").Version;
+  /** The reason why a buffer's text has changed. */
+  export type EditCause =
+    /** A user has typed, erased or pasted, or has run a built-in command in a UI. */
+    | "typing"
+    /** Undo has taken a step back. */
+    | "undo"
+    /** Redo has repeated one. */
+    | "redo"
+    /** A tool, an agent or a script has made the edit, or it is a program's output. */
+    | "tool"
+    /** The text comes from the file or its history, as in a reload. */
+    | "load";
   /**
    * Returns this tool's id in the session. Edits made for its proposals have this id as their
    * author.
@@ -357,15 +370,20 @@ declare module "apex:tool/session@1.5.0" {
    * that needs all of a batch's events until this is false.
    */
   export function batchContinues(): boolean;
+  /**
+   * Returns the cause of an `edited` event, given its `buffer` and `after`. Call it while
+   * `follower.apply` handles that event. For any other edit it fails with not found (3).
+   */
+  export function causeOf(buffer: BufferId, after: Version): EditCause;
 }
 
 /**
  * Converts between positions and line/column pairs, for working with programs that use lines and
  * columns.
  */
-declare module "apex:tool/positions@1.5.0" {
-  export type BufferId = import("apex:tool/types@1.5.0").BufferId;
-  export type Error = import("apex:tool/types@1.5.0").Error;
+declare module "apex:tool/positions@1.6.0" {
+  export type BufferId = import("apex:tool/types@1.6.0").BufferId;
+  export type Error = import("apex:tool/types@1.6.0").Error;
   /** A line and column, both zero-based. */
   export interface LineColumn {
     /** The line. */
@@ -395,14 +413,14 @@ declare module "apex:tool/positions@1.5.0" {
  * tags; a tag uses the name of its window's body. `put` requires `file.put`, `get-if-clean`
  * requires `file.get`, and `open` and `look` require `file.open`.
  */
-declare module "apex:tool/proposals@1.5.0" {
-  export type BufferId = import("apex:tool/types@1.5.0").BufferId;
-  export type WindowId = import("apex:tool/types@1.5.0").WindowId;
-  export type ProposalId = import("apex:tool/types@1.5.0").ProposalId;
-  export type Version = import("apex:tool/types@1.5.0").Version;
-  export type Splice = import("apex:tool/types@1.5.0").Splice;
-  export type Span = import("apex:tool/types@1.5.0").Span;
-  export type Error = import("apex:tool/types@1.5.0").Error;
+declare module "apex:tool/proposals@1.6.0" {
+  export type BufferId = import("apex:tool/types@1.6.0").BufferId;
+  export type WindowId = import("apex:tool/types@1.6.0").WindowId;
+  export type ProposalId = import("apex:tool/types@1.6.0").ProposalId;
+  export type Version = import("apex:tool/types@1.6.0").Version;
+  export type Splice = import("apex:tool/types@1.6.0").Splice;
+  export type Span = import("apex:tool/types@1.6.0").Span;
+  export type Error = import("apex:tool/types@1.6.0").Error;
   /** An edit to a buffer, given as splices. */
   export interface Edit {
     /** The buffer. */
@@ -538,13 +556,22 @@ declare module "apex:tool/proposals@1.5.0" {
    * `open` change would select it. Requires `file.open`.
    */
   export function jump(place: string, options: JumpOptions): ProposalId;
+  /**
+   * Proposes an edit as a part of the Undo step of the edit that has prompted it. `group` is that
+   * of the `edited` event, in the same buffer. Undo and Redo then step over both, and further
+   * typing continues the step. If the user has begun another step meanwhile, the edit joins that.
+   *
+   * React to the cause `typing` of `session.cause-of`. The outcome is conflict (8) if the step has
+   * been undone. Fails like `propose`, and with out of range (4) for group 0.
+   */
+  export function react(group: bigint, reaction: Edit): ProposalId;
 }
 
 /** Host services: logging, notices, settings and plumbing rules. */
-declare module "apex:tool/desk@1.5.0" {
-  export type Error = import("apex:tool/types@1.5.0").Error;
-  export type CallId = import("apex:tool/types@1.5.0").CallId;
-  export type WindowId = import("apex:tool/types@1.5.0").WindowId;
+declare module "apex:tool/desk@1.6.0" {
+  export type Error = import("apex:tool/types@1.6.0").Error;
+  export type CallId = import("apex:tool/types@1.6.0").CallId;
+  export type WindowId = import("apex:tool/types@1.6.0").WindowId;
   /**
    * Writes a line to the tool's log, which `apex tool log NAME` prints. `level` is 0 trace, 1
    * debug, 2 info, 3 warning or 4 error. Long lines are truncated, and some lines are dropped if
@@ -597,9 +624,9 @@ declare module "apex:tool/desk@1.5.0" {
  * Every function requires `shard.follow` for the buffer. Results reflect the disk at the time of
  * the call, so call these functions when a file is opened or saved, not for every edit.
  */
-declare module "apex:tool/project@1.5.0" {
-  export type BufferId = import("apex:tool/types@1.5.0").BufferId;
-  export type Error = import("apex:tool/types@1.5.0").Error;
+declare module "apex:tool/project@1.6.0" {
+  export type BufferId = import("apex:tool/types@1.6.0").BufferId;
+  export type Error = import("apex:tool/types@1.6.0").Error;
   /** A configuration file of a project. */
   export interface ConfigFile {
     /** The absolute path of the directory that contains it. */
@@ -613,7 +640,7 @@ declare module "apex:tool/project@1.5.0" {
    * - `language`: a lower-case name such as "rust", from the file name, its `#!` line or a setting.
    * - `language.KEY`: a property of that language, such as `comment` or `formatter`.
    * - `indent.style` and `indent.size`: "tab" or "space", and the columns of one level.
-   * - `inlay-hints` and `highlight-symbol`: "on" or "off".
+   * - `inlay-hints`, `code-lenses` and `highlight-symbol`: "on" or "off".
    * - `eol`: "crlf" if new lines end in CRLF.
    * - `encoding`: the file's encoding if it is not UTF-8, such as "UTF-16LE".
    * - `project.root`: the project root.
@@ -665,8 +692,8 @@ declare module "apex:tool/project@1.5.0" {
  * this file lists as `command = ["program", "argument"]`, in any table. Users can thus choose a
  * tool's programs without changing its manifest. A last word "..." allows further arguments.
  */
-declare module "apex:tool/config@1.5.0" {
-  export type Error = import("apex:tool/types@1.5.0").Error;
+declare module "apex:tool/config@1.6.0" {
+  export type Error = import("apex:tool/types@1.6.0").Error;
   /** A configuration file. */
   export interface UserFile {
     /** Its absolute path. */
@@ -735,9 +762,9 @@ declare module "apex:tool/config@1.5.0" {
  * At most 16 of those can be lists, searches or watches, and 64 can create, rename or delete.
  * More fail with limit (6).
  */
-declare module "apex:tool/files@1.5.0" {
-  export type BufferId = import("apex:tool/types@1.5.0").BufferId;
-  export type Error = import("apex:tool/types@1.5.0").Error;
+declare module "apex:tool/files@1.6.0" {
+  export type BufferId = import("apex:tool/types@1.6.0").BufferId;
+  export type Error = import("apex:tool/types@1.6.0").Error;
   /** Identifies a request in `responses`. `editor` uses the same sequence. */
   export type RequestId = bigint;
   /** A search for lines. */
@@ -846,13 +873,13 @@ declare module "apex:tool/files@1.5.0" {
  * Requests have the limits described in `files`, and start after the tool's earlier proposals are
  * decided. At most 16 built-in commands and 64 setting changes can be unfinished.
  */
-declare module "apex:tool/editor@1.5.0" {
-  export type AttachmentId = import("apex:tool/types@1.5.0").AttachmentId;
-  export type BufferId = import("apex:tool/types@1.5.0").BufferId;
-  export type CallId = import("apex:tool/types@1.5.0").CallId;
-  export type Error = import("apex:tool/types@1.5.0").Error;
-  export type WindowId = import("apex:tool/types@1.5.0").WindowId;
-  export type RequestId = import("apex:tool/files@1.5.0").RequestId;
+declare module "apex:tool/editor@1.6.0" {
+  export type AttachmentId = import("apex:tool/types@1.6.0").AttachmentId;
+  export type BufferId = import("apex:tool/types@1.6.0").BufferId;
+  export type CallId = import("apex:tool/types@1.6.0").CallId;
+  export type Error = import("apex:tool/types@1.6.0").Error;
+  export type WindowId = import("apex:tool/types@1.6.0").WindowId;
+  export type RequestId = import("apex:tool/files@1.6.0").RequestId;
   /** Returns whether a client, such as `executed.asked-by`, is a UI rather than a script or a tool. */
   export function isUi(client: AttachmentId): boolean;
   /**
@@ -904,7 +931,7 @@ declare module "apex:tool/editor@1.5.0" {
 }
 
 /**
- * Colours, gutter signs, virtual text, folds and diagnostics.
+ * Colours, gutter signs, virtual text, folds, diagnostics, buttons and quick fixes.
  *
  * Decorations are derived data: they are not journaled or hashed, and nothing waits for them. apex
  * moves them through later edits and shows them in every UI, including one that attaches later.
@@ -919,11 +946,11 @@ declare module "apex:tool/editor@1.5.0" {
  *   taken after the call into the tool returns.
  * - A layer or style name: 64 bytes. The text of one item: 4,096 bytes.
  */
-declare module "apex:tool/decorations@1.5.0" {
-  export type BufferId = import("apex:tool/types@1.5.0").BufferId;
-  export type Version = import("apex:tool/types@1.5.0").Version;
-  export type Span = import("apex:tool/types@1.5.0").Span;
-  export type Error = import("apex:tool/types@1.5.0").Error;
+declare module "apex:tool/decorations@1.6.0" {
+  export type BufferId = import("apex:tool/types@1.6.0").BufferId;
+  export type Version = import("apex:tool/types@1.6.0").Version;
+  export type Span = import("apex:tool/types@1.6.0").Span;
+  export type Error = import("apex:tool/types@1.6.0").Error;
   /** One decoration. */
   export interface Decoration {
     /**
@@ -960,6 +987,32 @@ declare module "apex:tool/decorations@1.5.0" {
     /** See `kind`. Control characters are spelled out, never sent to the terminal. */
     text: string;
   }
+  /** The place where a button is offered. */
+  export type ButtonPlace =
+    /** In a row above the line where its span starts, beside the line's other buttons. */
+    | "above"
+    /** After that line. */
+    | "line-end"
+    /** Not in the text, but in the list of quick fixes, while the cursor is in a line of its span. */
+    | "quick-fix";
+  /** A label that the user can click, or choose from a list. */
+  export interface Button {
+    /**
+     * The text that it acts on. The button is removed when the first character of that is deleted
+     * or replaced, and a quick fix when any of it changes.
+     */
+    at: Span;
+    /** Its place. */
+    place: ButtonPlace;
+    /** One line of 1 to 256 bytes. */
+    label: string;
+    /**
+     * A command line of up to 2,048 bytes. It runs only if its first word is one of this tool's
+     * commands. The command's `at` is the button's, moved to the command's `version`, and the
+     * selection does not move.
+     */
+    command: string;
+  }
   /**
    * Replaces the items of one of this tool's layers that start in `within`, or the whole layer if
    * `within` is none. Styles that cross an end of `within` are cut there; other new items that
@@ -979,6 +1032,11 @@ declare module "apex:tool/decorations@1.5.0" {
    * with out of range (4). Literals count only towards the limit of 256 styles in one call.
    */
   export function set(buffer: BufferId, base: Version, layer: string, within: Span | null, styles: Array<string>, items: Array<Decoration>): void;
+  /**
+   * Replaces one of this tool's layers with buttons. `base` and the errors are those of `set`.
+   * Buttons with the same span keep their order.
+   */
+  export function setButtons(buffer: BufferId, base: Version, layer: string, buttons: Array<Button>): void;
   /** Removes one of this tool's layers from a buffer, if it exists. */
   export function clear(buffer: BufferId, layer: string): void;
 }
@@ -1007,13 +1065,13 @@ declare module "apex:tool/decorations@1.5.0" {
  *
  * If several tools have called `panels.on-gutter-click`, the user chooses among their commands.
  */
-declare module "apex:tool/drawing@1.5.0" {
-  export type AttachmentId = import("apex:tool/types@1.5.0").AttachmentId;
-  export type BufferId = import("apex:tool/types@1.5.0").BufferId;
-  export type Version = import("apex:tool/types@1.5.0").Version;
-  export type Span = import("apex:tool/types@1.5.0").Span;
-  export type Error = import("apex:tool/types@1.5.0").Error;
-  export type Decoration = import("apex:tool/decorations@1.5.0").Decoration;
+declare module "apex:tool/drawing@1.6.0" {
+  export type AttachmentId = import("apex:tool/types@1.6.0").AttachmentId;
+  export type BufferId = import("apex:tool/types@1.6.0").BufferId;
+  export type Version = import("apex:tool/types@1.6.0").Version;
+  export type Span = import("apex:tool/types@1.6.0").Span;
+  export type Error = import("apex:tool/types@1.6.0").Error;
+  export type Decoration = import("apex:tool/decorations@1.6.0").Decoration;
   /** How a layer is set. */
   export interface Options {
     /** The range to replace, or none for the whole layer. */
@@ -1034,11 +1092,11 @@ declare module "apex:tool/drawing@1.5.0" {
 }
 
 /** The text that each attached UI shows. */
-declare module "apex:tool/viewports@1.5.0" {
-  export type AttachmentId = import("apex:tool/types@1.5.0").AttachmentId;
-  export type BufferId = import("apex:tool/types@1.5.0").BufferId;
-  export type WindowId = import("apex:tool/types@1.5.0").WindowId;
-  export type Span = import("apex:tool/types@1.5.0").Span;
+declare module "apex:tool/viewports@1.6.0" {
+  export type AttachmentId = import("apex:tool/types@1.6.0").AttachmentId;
+  export type BufferId = import("apex:tool/types@1.6.0").BufferId;
+  export type WindowId = import("apex:tool/types@1.6.0").WindowId;
+  export type Span = import("apex:tool/types@1.6.0").Span;
   /** The visible part of a window's body in one UI. */
   export interface Viewport {
     /** The UI. */
@@ -1073,13 +1131,13 @@ declare module "apex:tool/viewports@1.5.0" {
  * to this interface and pass 24 MiB, at most 3 MiB at once; more fail with limit (6). A tool's
  * overlays end with its instance.
  */
-declare module "apex:tool/overlays@1.5.0" {
-  export type Error = import("apex:tool/types@1.5.0").Error;
-  export type CallId = import("apex:tool/types@1.5.0").CallId;
-  export type WindowId = import("apex:tool/types@1.5.0").WindowId;
-  export type Version = import("apex:tool/types@1.5.0").Version;
-  export type Span = import("apex:tool/types@1.5.0").Span;
-  export type Splice = import("apex:tool/types@1.5.0").Splice;
+declare module "apex:tool/overlays@1.6.0" {
+  export type Error = import("apex:tool/types@1.6.0").Error;
+  export type CallId = import("apex:tool/types@1.6.0").CallId;
+  export type WindowId = import("apex:tool/types@1.6.0").WindowId;
+  export type Version = import("apex:tool/types@1.6.0").Version;
+  export type Span = import("apex:tool/types@1.6.0").Span;
+  export type Splice = import("apex:tool/types@1.6.0").Splice;
   /** A prompt, picker or popup of this tool. */
   export type OverlayId = bigint;
   /** Text shown next to the cursor. */
@@ -1215,10 +1273,10 @@ declare module "apex:tool/overlays@1.5.0" {
  * Esc, Ctrl-Q, F1, F8, F9, Alt-P, Alt-X, Alt-Shift-Y and Alt-Shift-N cannot be bound. A binding is
  * ignored if the user has given its keys one of their actions or, except in `output`, any other.
  */
-declare module "apex:tool/keymaps@1.5.0" {
-  export type CallId = import("apex:tool/types@1.5.0").CallId;
-  export type Error = import("apex:tool/types@1.5.0").Error;
-  export type WindowId = import("apex:tool/types@1.5.0").WindowId;
+declare module "apex:tool/keymaps@1.6.0" {
+  export type CallId = import("apex:tool/types@1.6.0").CallId;
+  export type Error = import("apex:tool/types@1.6.0").Error;
+  export type WindowId = import("apex:tool/types@1.6.0").WindowId;
   /** Where a keymap applies. */
   export type Scope =
     /**
@@ -1288,10 +1346,10 @@ declare module "apex:tool/keymaps@1.5.0" {
  *   128 styles and icons. Only the first 20,000 icons and segments with a style are shown so.
  * - A name or a command line: one line of 4,096 bytes.
  */
-declare module "apex:tool/panels@1.5.0" {
-  export type CallId = import("apex:tool/types@1.5.0").CallId;
-  export type Error = import("apex:tool/types@1.5.0").Error;
-  export type WindowId = import("apex:tool/types@1.5.0").WindowId;
+declare module "apex:tool/panels@1.6.0" {
+  export type CallId = import("apex:tool/types@1.6.0").CallId;
+  export type Error = import("apex:tool/types@1.6.0").Error;
+  export type WindowId = import("apex:tool/types@1.6.0").WindowId;
   /** The options of a panel. */
   export interface Panel {
     /**
@@ -1429,8 +1487,8 @@ declare module "apex:tool/panels@1.5.0" {
  * A key has up to 1 KiB and a value up to 1 MiB. The quota is 8 MiB for all projects together,
  * counting each value with its key, its project's path and 64 bytes.
  */
-declare module "apex:tool/storage@1.5.0" {
-  export type Error = import("apex:tool/types@1.5.0").Error;
+declare module "apex:tool/storage@1.6.0" {
+  export type Error = import("apex:tool/types@1.6.0").Error;
   /** Returns a key's value, or none if it has none. */
   export function load(project: string | null, key: string): Uint8Array | null;
   /** Sets a key's value, or removes it. Fails with limit (6) beyond the tool's quota. */
@@ -1440,9 +1498,9 @@ declare module "apex:tool/storage@1.5.0" {
 }
 
 /** Tells a tool that runs git when to run it again. */
-declare module "apex:tool/repository@1.5.0" {
-  export type BufferId = import("apex:tool/types@1.5.0").BufferId;
-  export type Error = import("apex:tool/types@1.5.0").Error;
+declare module "apex:tool/repository@1.6.0" {
+  export type BufferId = import("apex:tool/types@1.6.0").BufferId;
+  export type Error = import("apex:tool/types@1.6.0").Error;
   /**
    * Requests one event for the next change to what git knows about a buffer's file: the index,
    * the current commit or branch, the attributes or the configuration, or which repository the file
@@ -1466,8 +1524,8 @@ declare module "apex:tool/repository@1.5.0" {
 }
 
 /** One-shot timers. They are cancelled when the tool restarts. */
-declare module "apex:tool/timers@1.5.0" {
-  export type Error = import("apex:tool/types@1.5.0").Error;
+declare module "apex:tool/timers@1.6.0" {
+  export type Error = import("apex:tool/types@1.6.0").Error;
   /**
    * Calls `alarms.fired` with this tag once, after at least `after-ms` milliseconds. A pending
    * timer with the same tag is replaced.
@@ -1490,8 +1548,8 @@ declare module "apex:tool/timers@1.5.0" {
  * `start` fails with pending grant (2). A copy in the project's `node_modules/.bin` or `.venv/bin`
  * takes precedence over PATH.
  */
-declare module "apex:tool/process@1.5.0" {
-  export type Error = import("apex:tool/types@1.5.0").Error;
+declare module "apex:tool/process@1.6.0" {
+  export type Error = import("apex:tool/types@1.6.0").Error;
   /**
    * Starts a program without a shell, and returns the process id used by the other functions and
    * by `children`. The program starts after the current call into the tool returns, so a call that
@@ -1517,8 +1575,8 @@ declare module "apex:tool/process@1.5.0" {
 }
 
 /** Looks for programs on the user's machine. */
-declare module "apex:tool/programs@1.5.0" {
-  export type Error = import("apex:tool/types@1.5.0").Error;
+declare module "apex:tool/programs@1.6.0" {
+  export type Error = import("apex:tool/types@1.6.0").Error;
   /** How another program runs the `apex` command for this session. */
   export interface Client {
     /** Its absolute path, or "apex" if it is not installed beside the daemon. */
@@ -1547,7 +1605,7 @@ declare module "apex:tool/programs@1.5.0" {
 }
 
 /** Tells a tool which of its optional permissions the user has granted. */
-declare module "apex:tool/permissions@1.5.0" {
+declare module "apex:tool/permissions@1.6.0" {
   /**
    * Returns whether a capability, such as "file.put", is granted for a subject now. The subject is
    * matched against the scopes in the manifest: "buffer:NAME" for a buffer, a path for "file.open",
@@ -1562,10 +1620,10 @@ declare module "apex:tool/permissions@1.5.0" {
  * Access to the session's terminals. A terminal's name is the command that it runs, such as
  * "bash".
  */
-declare module "apex:tool/terminal@1.5.0" {
-  export type CallId = import("apex:tool/types@1.5.0").CallId;
-  export type Error = import("apex:tool/types@1.5.0").Error;
-  export type TermId = import("apex:tool/types@1.5.0").TermId;
+declare module "apex:tool/terminal@1.6.0" {
+  export type CallId = import("apex:tool/types@1.6.0").CallId;
+  export type Error = import("apex:tool/types@1.6.0").Error;
+  export type TermId = import("apex:tool/types@1.6.0").TermId;
   /** A terminal that the tool has opened. */
   export interface OpenedTerminal {
     /** The terminal. */
@@ -1618,11 +1676,11 @@ declare module "apex:tool/terminal@1.5.0" {
  *
  * The limits are 4096 selections, and 1024 changes in one command.
  */
-declare module "apex:tool/selections@1.5.0" {
-  export type BufferId = import("apex:tool/types@1.5.0").BufferId;
-  export type CallId = import("apex:tool/types@1.5.0").CallId;
-  export type Error = import("apex:tool/types@1.5.0").Error;
-  export type Version = import("apex:tool/types@1.5.0").Version;
+declare module "apex:tool/selections@1.6.0" {
+  export type BufferId = import("apex:tool/types@1.6.0").BufferId;
+  export type CallId = import("apex:tool/types@1.6.0").CallId;
+  export type Error = import("apex:tool/types@1.6.0").Error;
+  export type Version = import("apex:tool/types@1.6.0").Version;
   /** A selection with a direction. It is a cursor if both ends are equal. */
   export interface Range {
     /** The end that stays in place when the selection is extended. */
@@ -1667,10 +1725,10 @@ declare module "apex:tool/selections@1.5.0" {
  * A service's full name is the providing tool's name, a dot and its own name, such as
  * "syntax.node". Requests and answers are text, by convention JSON.
  */
-declare module "apex:tool/services@1.5.0" {
-  export type BufferId = import("apex:tool/types@1.5.0").BufferId;
-  export type Error = import("apex:tool/types@1.5.0").Error;
-  export type RequestId = import("apex:tool/files@1.5.0").RequestId;
+declare module "apex:tool/services@1.6.0" {
+  export type BufferId = import("apex:tool/types@1.6.0").BufferId;
+  export type Error = import("apex:tool/types@1.6.0").Error;
+  export type RequestId = import("apex:tool/files@1.6.0").RequestId;
   /**
    * Offers a service until the instance ends. Calls arrive in `service-provider.answer`. A name has
    * up to 64 letters, digits, `-` and `_`, and a tool can have 64 services.
@@ -1708,9 +1766,9 @@ declare module "apex:tool/services@1.5.0" {
  * The permissions, paths and requests are those of `files`. No function here visits subdirectories
  * to read or watch, so its cost does not depend on the size of the project.
  */
-declare module "apex:tool/directories@1.5.0" {
-  export type Error = import("apex:tool/types@1.5.0").Error;
-  export type RequestId = import("apex:tool/files@1.5.0").RequestId;
+declare module "apex:tool/directories@1.6.0" {
+  export type Error = import("apex:tool/types@1.6.0").Error;
+  export type RequestId = import("apex:tool/files@1.6.0").RequestId;
   /** A name in a directory. */
   export interface DirectoryEntry {
     /** The name, without the directory. */
@@ -1759,9 +1817,9 @@ declare module "apex:tool/directories@1.5.0" {
 }
 
 /** HTTP requests that do not block the tool. */
-declare module "apex:tool/http@1.5.0" {
-  export type Error = import("apex:tool/types@1.5.0").Error;
-  export type RequestId = import("apex:tool/files@1.5.0").RequestId;
+declare module "apex:tool/http@1.6.0" {
+  export type Error = import("apex:tool/types@1.6.0").Error;
+  export type RequestId = import("apex:tool/files@1.6.0").RequestId;
   /** A request. */
   export interface HttpRequest {
     /** A method such as "GET". */
@@ -1789,10 +1847,10 @@ declare module "apex:tool/http@1.5.0" {
 }
 
 /** Colours for code outside buffers: in a picker's preview and in documentation. */
-declare module "apex:tool/highlighting@1.5.0" {
-  export type BufferId = import("apex:tool/types@1.5.0").BufferId;
-  export type Error = import("apex:tool/types@1.5.0").Error;
-  export type Span = import("apex:tool/types@1.5.0").Span;
+declare module "apex:tool/highlighting@1.6.0" {
+  export type BufferId = import("apex:tool/types@1.6.0").BufferId;
+  export type Error = import("apex:tool/types@1.6.0").Error;
+  export type Span = import("apex:tool/types@1.6.0").Span;
   /** Code in a popup or in documentation. */
   export interface CodeBlock {
     /** Its code points in the text. */
@@ -1830,10 +1888,10 @@ declare module "apex:tool/highlighting@1.5.0" {
  * To compare many files, list them in a panel, call `follow-rows`, and `show` each row's texts
  * under the same name.
  */
-declare module "apex:tool/comparisons@1.5.0" {
-  export type BufferId = import("apex:tool/types@1.5.0").BufferId;
-  export type CallId = import("apex:tool/types@1.5.0").CallId;
-  export type Error = import("apex:tool/types@1.5.0").Error;
+declare module "apex:tool/comparisons@1.6.0" {
+  export type BufferId = import("apex:tool/types@1.6.0").BufferId;
+  export type CallId = import("apex:tool/types@1.6.0").CallId;
+  export type Error = import("apex:tool/types@1.6.0").Error;
   /** What a side shows. */
   export type Content =
     /**
@@ -1933,9 +1991,9 @@ declare module "apex:tool/comparisons@1.5.0" {
  * `history.read`, with the scopes of `dir.read`. A request finishes with unsupported (7) if history
  * is switched off, and with refused (10) for a file that gets no versions.
  */
-declare module "apex:tool/history@1.5.0" {
-  export type Error = import("apex:tool/types@1.5.0").Error;
-  export type RequestId = import("apex:tool/files@1.5.0").RequestId;
+declare module "apex:tool/history@1.6.0" {
+  export type Error = import("apex:tool/types@1.6.0").Error;
+  export type RequestId = import("apex:tool/files@1.6.0").RequestId;
   /** The time between two snapshots. */
   export interface Interval {
     /** The snapshots' directory. */
@@ -1993,22 +2051,22 @@ declare module "apex:tool/history@1.5.0" {
 }
 
 /** Short texts in the status row. */
-declare module "apex:tool/status@1.5.0" {
-  export type Error = import("apex:tool/types@1.5.0").Error;
+declare module "apex:tool/status@1.6.0" {
+  export type Error = import("apex:tool/types@1.6.0").Error;
   /**
    * Shows a text while the user works in an absolute directory or below it. Of one tool's segments
    * only that with the nearest directory is shown, cut to 48 characters. A click runs `command`,
-   * which is empty or one of the tool's command lines. Empty text removes the segment, and so does
-   * the end of the instance. Requires `notify`. A tool can have 64.
+   * which is empty or one of the tool's command lines, and so does the list of buttons. Empty text
+   * removes the segment, and so does the end of the instance. Requires `notify`. A tool can have 64.
    */
   export function setSegment(directory: string, text: string, command: string): void;
 }
 
 /** Asks for passwords. Neither questions nor answers are journaled or logged. */
-declare module "apex:tool/prompts@1.5.0" {
-  export type CallId = import("apex:tool/types@1.5.0").CallId;
-  export type Error = import("apex:tool/types@1.5.0").Error;
-  export type OverlayId = import("apex:tool/overlays@1.5.0").OverlayId;
+declare module "apex:tool/prompts@1.6.0" {
+  export type CallId = import("apex:tool/types@1.6.0").CallId;
+  export type Error = import("apex:tool/types@1.6.0").Error;
+  export type OverlayId = import("apex:tool/overlays@1.6.0").OverlayId;
   /**
    * Like `overlays.prompt`, but the answer is not displayed, and stays out of macros, registers
    * and the history of prompts.
@@ -2036,9 +2094,9 @@ declare module "apex:tool/prompts@1.5.0" {
  *
  * A tool can have 32 streams and terminals at once.
  */
-declare module "apex:tool/streams@1.5.0" {
-  export type Error = import("apex:tool/types@1.5.0").Error;
-  export type HttpRequest = import("apex:tool/http@1.5.0").HttpRequest;
+declare module "apex:tool/streams@1.6.0" {
+  export type Error = import("apex:tool/types@1.6.0").Error;
+  export type HttpRequest = import("apex:tool/http@1.6.0").HttpRequest;
   /** The start of a response. */
   export interface ResponseHead {
     /** The status code. Redirects are not followed. */
@@ -2078,8 +2136,8 @@ declare module "apex:tool/streams@1.5.0" {
  *
  * A tool can have 64 secrets. A name has 1 to 256 bytes, and a value up to 16 KiB.
  */
-declare module "apex:tool/secrets@1.5.0" {
-  export type Error = import("apex:tool/types@1.5.0").Error;
+declare module "apex:tool/secrets@1.6.0" {
+  export type Error = import("apex:tool/types@1.6.0").Error;
   /** Returns a secret, or none if there is none of this name. */
   export function load(name: string): string | null;
   /** Sets a secret, or removes it. `prompts.ask-secret` gets one from the user. */
@@ -2089,10 +2147,10 @@ declare module "apex:tool/secrets@1.5.0" {
 }
 
 /** The errors and warnings that tools have reported. */
-declare module "apex:tool/diagnostics@1.5.0" {
-  export type BufferId = import("apex:tool/types@1.5.0").BufferId;
-  export type Error = import("apex:tool/types@1.5.0").Error;
-  export type RequestId = import("apex:tool/files@1.5.0").RequestId;
+declare module "apex:tool/diagnostics@1.6.0" {
+  export type BufferId = import("apex:tool/types@1.6.0").BufferId;
+  export type Error = import("apex:tool/types@1.6.0").Error;
+  export type RequestId = import("apex:tool/files@1.6.0").RequestId;
   /**
    * Requests the diagnostics of a buffer, or of all that the permission `diagnostics.read` covers.
    * A tool can have 16 such requests at once.
@@ -2108,8 +2166,8 @@ declare module "apex:tool/diagnostics@1.5.0" {
 }
 
 /** The environment and the time zone of the daemon. */
-declare module "apex:tool/machine@1.5.0" {
-  export type Error = import("apex:tool/types@1.5.0").Error;
+declare module "apex:tool/machine@1.6.0" {
+  export type Error = import("apex:tool/types@1.6.0").Error;
   /** Returns an environment variable, or none if it is not set. Requires `env` for its name. */
   export function variable(name: string): string | null;
   /**
@@ -2134,10 +2192,10 @@ declare module "apex:tool/machine@1.5.0" {
  * 4 MiB; more fail with limit (6). All functions but `show` fail with not found (3) unless the
  * console exists.
  */
-declare module "apex:tool/consoles@1.5.0" {
-  export type CallId = import("apex:tool/types@1.5.0").CallId;
-  export type Error = import("apex:tool/types@1.5.0").Error;
-  export type Segment = import("apex:tool/panels@1.5.0").Segment;
+declare module "apex:tool/consoles@1.6.0" {
+  export type CallId = import("apex:tool/types@1.6.0").CallId;
+  export type Error = import("apex:tool/types@1.6.0").Error;
+  export type Segment = import("apex:tool/panels@1.6.0").Segment;
   /** The options of a console. */
   export interface Console {
     /** The transcript's name, such as "/src/+chat". Its last part must start with `+`. */
@@ -2180,10 +2238,10 @@ declare module "apex:tool/consoles@1.5.0" {
  * The first answer reaches `question-events.answered`. Questions end with the instance, and are
  * not journaled.
  */
-declare module "apex:tool/questions@1.5.0" {
-  export type CallId = import("apex:tool/types@1.5.0").CallId;
-  export type Error = import("apex:tool/types@1.5.0").Error;
-  export type OverlayId = import("apex:tool/overlays@1.5.0").OverlayId;
+declare module "apex:tool/questions@1.6.0" {
+  export type CallId = import("apex:tool/types@1.6.0").CallId;
+  export type Error = import("apex:tool/types@1.6.0").Error;
+  export type OverlayId = import("apex:tool/overlays@1.6.0").OverlayId;
   /** A question. Its texts are shown whole. Control characters are displayed, never interpreted. */
   export interface Question {
     /** 1 to 1,024 bytes. */
@@ -2218,12 +2276,12 @@ declare module "apex:tool/questions@1.5.0" {
  * When a UI leaves a mode of `keymaps` or loses its connection, `input-events.mode-ended` is
  * called.
  */
-declare module "apex:tool/input@1.5.0" {
-  export type CallId = import("apex:tool/types@1.5.0").CallId;
-  export type Error = import("apex:tool/types@1.5.0").Error;
-  export type Span = import("apex:tool/types@1.5.0").Span;
-  export type Version = import("apex:tool/types@1.5.0").Version;
-  export type Binding = import("apex:tool/keymaps@1.5.0").Binding;
+declare module "apex:tool/input@1.6.0" {
+  export type CallId = import("apex:tool/types@1.6.0").CallId;
+  export type Error = import("apex:tool/types@1.6.0").Error;
+  export type Span = import("apex:tool/types@1.6.0").Span;
+  export type Version = import("apex:tool/types@1.6.0").Version;
+  export type Binding = import("apex:tool/keymaps@1.6.0").Binding;
   /**
    * Replaces the keymap of a context. It applies in the buffers that `keys.bind` and
    * `shard.follow` cover. The rules, limits and errors are those of `keymaps.bind`.
@@ -2271,9 +2329,9 @@ declare module "apex:tool/input@1.5.0" {
  * An operation is the time between two snapshots of a directory. Permissions, requests and errors
  * are as in `history`, and paths are relative to the directory. Requests run in order.
  */
-declare module "apex:tool/timeline@1.5.0" {
-  export type Error = import("apex:tool/types@1.5.0").Error;
-  export type RequestId = import("apex:tool/files@1.5.0").RequestId;
+declare module "apex:tool/timeline@1.6.0" {
+  export type Error = import("apex:tool/types@1.6.0").Error;
+  export type RequestId = import("apex:tool/files@1.6.0").RequestId;
   /** An operation that is about to start. */
   export interface Plan {
     /** The root of the project. */
@@ -2357,8 +2415,8 @@ declare module "apex:tool/timeline@1.5.0" {
 }
 
 /** Ways for a tool to cost less. They need no permission. */
-declare module "apex:tool/resources@1.5.0" {
-  export type BufferId = import("apex:tool/types@1.5.0").BufferId;
+declare module "apex:tool/resources@1.6.0" {
+  export type BufferId = import("apex:tool/types@1.6.0").BufferId;
   /**
    * Stops or resumes the `edited` and `selected` events of a buffer, from the next call on.
    *
@@ -2382,12 +2440,12 @@ declare module "apex:tool/resources@1.5.0" {
  * Call the request's function here while `responses.finished` reports its success. At any
  * other time, or for a request of another kind, it fails with not found (3).
  */
-declare module "apex:tool/answers@1.5.0" {
-  export type BufferId = import("apex:tool/types@1.5.0").BufferId;
-  export type Error = import("apex:tool/types@1.5.0").Error;
-  export type Span = import("apex:tool/types@1.5.0").Span;
-  export type Version = import("apex:tool/types@1.5.0").Version;
-  export type RequestId = import("apex:tool/files@1.5.0").RequestId;
+declare module "apex:tool/answers@1.6.0" {
+  export type BufferId = import("apex:tool/types@1.6.0").BufferId;
+  export type Error = import("apex:tool/types@1.6.0").Error;
+  export type Span = import("apex:tool/types@1.6.0").Span;
+  export type Version = import("apex:tool/types@1.6.0").Version;
+  export type RequestId = import("apex:tool/files@1.6.0").RequestId;
   /** The importance of a diagnostic. */
   export type Severity =
     /** A suggestion. */
@@ -2572,10 +2630,10 @@ declare module "apex:tool/answers@1.5.0" {
  * The UI shows the answers of all tools in one popup, below the diagnostics there. It needs no
  * request for those. No key waits for an answer, and any key closes the popup.
  */
-declare module "apex:tool/hovers@1.5.0" {
-  export type Error = import("apex:tool/types@1.5.0").Error;
-  export type Span = import("apex:tool/types@1.5.0").Span;
-  export type CodeBlock = import("apex:tool/highlighting@1.5.0").CodeBlock;
+declare module "apex:tool/hovers@1.6.0" {
+  export type Error = import("apex:tool/types@1.6.0").Error;
+  export type Span = import("apex:tool/types@1.6.0").Span;
+  export type CodeBlock = import("apex:tool/highlighting@1.6.0").CodeBlock;
   /** Subscribes to `hover-events` for the files that the tool may follow. */
   export function provide(): void;
   /**
@@ -2590,8 +2648,8 @@ declare module "apex:tool/hovers@1.5.0" {
 }
 
 /** Startup and shutdown. Every tool must export this interface; all other exports are optional. */
-declare module "apex:tool/lifecycle@1.5.0" {
-  export type Error = import("apex:tool/types@1.5.0").Error;
+declare module "apex:tool/lifecycle@1.6.0" {
+  export type Error = import("apex:tool/types@1.6.0").Error;
   /** The events that a tool subscribes to. */
   export interface Interest {
     /**
@@ -2619,9 +2677,9 @@ declare module "apex:tool/lifecycle@1.5.0" {
 }
 
 /** Receives the events of the shards that the tool follows. */
-declare module "apex:tool/follower@1.5.0" {
-  export type Entry = import("apex:tool/types@1.5.0").Entry;
-  export type Error = import("apex:tool/types@1.5.0").Error;
+declare module "apex:tool/follower@1.6.0" {
+  export type Entry = import("apex:tool/types@1.6.0").Entry;
+  export type Error = import("apex:tool/types@1.6.0").Error;
   export interface Exports {
     /**
      * Handles a non-empty batch of entries, in session order. For a tool that exports an interface
@@ -2634,12 +2692,12 @@ declare module "apex:tool/follower@1.5.0" {
 }
 
 /** Receives the results of proposals. Without this export, a tool does not learn of a refusal. */
-declare module "apex:tool/outcomes@1.5.0" {
-  export type ProposalId = import("apex:tool/types@1.5.0").ProposalId;
-  export type Version = import("apex:tool/types@1.5.0").Version;
-  export type BufferId = import("apex:tool/types@1.5.0").BufferId;
-  export type WindowId = import("apex:tool/types@1.5.0").WindowId;
-  export type Error = import("apex:tool/types@1.5.0").Error;
+declare module "apex:tool/outcomes@1.6.0" {
+  export type ProposalId = import("apex:tool/types@1.6.0").ProposalId;
+  export type Version = import("apex:tool/types@1.6.0").Version;
+  export type BufferId = import("apex:tool/types@1.6.0").BufferId;
+  export type WindowId = import("apex:tool/types@1.6.0").WindowId;
+  export type Error = import("apex:tool/types@1.6.0").Error;
   /** The result of one applied change. */
   export interface Landed {
     /** The buffer that was changed, opened or saved, or 0 if there is none. */
@@ -2664,9 +2722,9 @@ declare module "apex:tool/outcomes@1.5.0" {
 }
 
 /** Provides commands: words that the user executes with the middle mouse button (B2). */
-declare module "apex:tool/commands@1.5.0" {
-  export type Executed = import("apex:tool/types@1.5.0").Executed;
-  export type Error = import("apex:tool/types@1.5.0").Error;
+declare module "apex:tool/commands@1.6.0" {
+  export type Executed = import("apex:tool/types@1.6.0").Executed;
+  export type Error = import("apex:tool/types@1.6.0").Error;
   /** A command that the tool provides. */
   export interface Command {
     /** The word to execute. Start it with a capital letter to distinguish it from program names. */
@@ -2690,9 +2748,9 @@ declare module "apex:tool/commands@1.5.0" {
  * Receives text that the user looks up (B3) or executes (B2). Register for it with `desk.add-rule`
  * or `desk.take-commands`.
  */
-declare module "apex:tool/plumber@1.5.0" {
-  export type Executed = import("apex:tool/types@1.5.0").Executed;
-  export type Error = import("apex:tool/types@1.5.0").Error;
+declare module "apex:tool/plumber@1.6.0" {
+  export type Executed = import("apex:tool/types@1.6.0").Executed;
+  export type Error = import("apex:tool/types@1.6.0").Error;
   export interface Exports {
     /**
      * Handles text sent to `port`. Return true if the tool handled it, or false to pass it on to the
@@ -2703,7 +2761,7 @@ declare module "apex:tool/plumber@1.5.0" {
 }
 
 /** Receives the timers set with `timers.set`. */
-declare module "apex:tool/alarms@1.5.0" {
+declare module "apex:tool/alarms@1.6.0" {
   export interface Exports {
     /** Called when the timer with this tag expires. */
     fired(tag: bigint): void;
@@ -2711,7 +2769,7 @@ declare module "apex:tool/alarms@1.5.0" {
 }
 
 /** Receives events from the processes started with `process.start`. */
-declare module "apex:tool/children@1.5.0" {
+declare module "apex:tool/children@1.6.0" {
   export interface Exports {
     /**
      * Called when the process writes output. Channel 1 is standard output; channel 2 is standard
@@ -2733,7 +2791,7 @@ declare module "apex:tool/children@1.5.0" {
  * Transfers a tool's state to a new instance when its file is replaced, its memory is nearly full
  * or it moves elsewhere. A tool that does not export this interface restarts without its state.
  */
-declare module "apex:tool/transfer@1.5.0" {
+declare module "apex:tool/transfer@1.6.0" {
   export interface Exports {
     /**
      * Returns the state to transfer, at most 1 MiB. Called just before `lifecycle.stop`, with the
@@ -2749,10 +2807,10 @@ declare module "apex:tool/transfer@1.5.0" {
 }
 
 /** Receives the results of requests made through `files` and `editor`. */
-declare module "apex:tool/responses@1.5.0" {
-  export type BufferId = import("apex:tool/types@1.5.0").BufferId;
-  export type Error = import("apex:tool/types@1.5.0").Error;
-  export type Span = import("apex:tool/types@1.5.0").Span;
+declare module "apex:tool/responses@1.6.0" {
+  export type BufferId = import("apex:tool/types@1.6.0").BufferId;
+  export type Error = import("apex:tool/types@1.6.0").Error;
+  export type Span = import("apex:tool/types@1.6.0").Span;
   /** A line that matches a search. */
   export interface LineMatch {
     /** The file, relative to the searched directory. */
@@ -2800,8 +2858,8 @@ declare module "apex:tool/responses@1.5.0" {
 }
 
 /** Edits a buffer before it is saved. Register with `editor.hook-put`. */
-declare module "apex:tool/save-hook@1.5.0" {
-  export type BufferId = import("apex:tool/types@1.5.0").BufferId;
+declare module "apex:tool/save-hook@1.6.0" {
+  export type BufferId = import("apex:tool/types@1.6.0").BufferId;
   export interface Exports {
     /**
      * Called before the buffer's current version is written. Edits that the tool proposes become
@@ -2816,10 +2874,10 @@ declare module "apex:tool/save-hook@1.5.0" {
 }
 
 /** Receives the user's input to overlays. */
-declare module "apex:tool/overlay-events@1.5.0" {
-  export type WindowId = import("apex:tool/types@1.5.0").WindowId;
-  export type BufferId = import("apex:tool/types@1.5.0").BufferId;
-  export type Version = import("apex:tool/types@1.5.0").Version;
+declare module "apex:tool/overlay-events@1.6.0" {
+  export type WindowId = import("apex:tool/types@1.6.0").WindowId;
+  export type BufferId = import("apex:tool/types@1.6.0").BufferId;
+  export type Version = import("apex:tool/types@1.6.0").Version;
   /** The result of a picker. */
   export interface Choice {
     /** The generation of the items that the user saw. */
@@ -2870,9 +2928,9 @@ declare module "apex:tool/overlay-events@1.5.0" {
 }
 
 /** Answers the calls of other tools. */
-declare module "apex:tool/service-provider@1.5.0" {
-  export type BufferId = import("apex:tool/types@1.5.0").BufferId;
-  export type Error = import("apex:tool/types@1.5.0").Error;
+declare module "apex:tool/service-provider@1.6.0" {
+  export type BufferId = import("apex:tool/types@1.6.0").BufferId;
+  export type Error = import("apex:tool/types@1.6.0").Error;
   /** A call from another tool. */
   export interface ServiceCall {
     /** The name that was passed to `services.provide`. */
@@ -2895,8 +2953,8 @@ declare module "apex:tool/service-provider@1.5.0" {
 }
 
 /** Receives the results of `http.fetch`. */
-declare module "apex:tool/http-responses@1.5.0" {
-  export type Error = import("apex:tool/types@1.5.0").Error;
+declare module "apex:tool/http-responses@1.6.0" {
+  export type Error = import("apex:tool/types@1.6.0").Error;
   /** A complete response. */
   export interface HttpResponse {
     /** The status code. Redirects are not followed. */
@@ -2913,8 +2971,8 @@ declare module "apex:tool/http-responses@1.5.0" {
 }
 
 /** Colours a piece of code. */
-declare module "apex:tool/highlighter@1.5.0" {
-  export type Span = import("apex:tool/types@1.5.0").Span;
+declare module "apex:tool/highlighter@1.6.0" {
+  export type Span = import("apex:tool/types@1.6.0").Span;
   /** A part of the text and its style. */
   export interface StyledSpan {
     /** The code points. */
@@ -2937,8 +2995,8 @@ declare module "apex:tool/highlighter@1.5.0" {
  * that it wants. worlds.wit has the rules for their order.
  * Receives changes to the session and its clients. The tool must follow "meta".
  */
-declare module "apex:tool/session-events@1.5.0" {
-  export type AttachmentId = import("apex:tool/types@1.5.0").AttachmentId;
+declare module "apex:tool/session-events@1.6.0" {
+  export type AttachmentId = import("apex:tool/types@1.6.0").AttachmentId;
   export interface Exports {
     /** A UI, a script or a tool has attached. `name` is its own description, such as a tool's name. */
     attached(client: AttachmentId, name: string): void;
@@ -2950,8 +3008,8 @@ declare module "apex:tool/session-events@1.5.0" {
 }
 
 /** Receives changes to the settings and files of the buffers that the tool follows. */
-declare module "apex:tool/buffer-events@1.5.0" {
-  export type BufferId = import("apex:tool/types@1.5.0").BufferId;
+declare module "apex:tool/buffer-events@1.6.0" {
+  export type BufferId = import("apex:tool/types@1.6.0").BufferId;
   export interface Exports {
     /**
      * The language, the indentation or a tool's setting may have changed. `project.buffer-settings`
@@ -2967,8 +3025,8 @@ declare module "apex:tool/buffer-events@1.5.0" {
 }
 
 /** Receives the changes that `repository.watch` has asked for. */
-declare module "apex:tool/repository-events@1.5.0" {
-  export type BufferId = import("apex:tool/types@1.5.0").BufferId;
+declare module "apex:tool/repository-events@1.6.0" {
+  export type BufferId = import("apex:tool/types@1.6.0").BufferId;
   export interface Exports {
     /** The repository of a buffer's file may have changed. The watch has ended. */
     repositoryChanged(buffer: BufferId): void;
@@ -2976,7 +3034,7 @@ declare module "apex:tool/repository-events@1.5.0" {
 }
 
 /** Receives changes to the text that UIs show, after the first call of `viewports.visible`. */
-declare module "apex:tool/viewport-events@1.5.0" {
+declare module "apex:tool/viewport-events@1.6.0" {
   export interface Exports {
     /** `viewports.visible` may have another result. */
     viewportsChanged(): void;
@@ -2984,7 +3042,7 @@ declare module "apex:tool/viewport-events@1.5.0" {
 }
 
 /** Receives changes to diagnostics, after `diagnostics.watch`. */
-declare module "apex:tool/diagnostic-events@1.5.0" {
+declare module "apex:tool/diagnostic-events@1.6.0" {
   export interface Exports {
     /** `diagnostics.read` may have another result. */
     diagnosticsChanged(): void;
@@ -2995,7 +3053,7 @@ declare module "apex:tool/diagnostic-events@1.5.0" {
  * Receives the user's decisions about the calls that have failed with pending grant (2). Taking
  * back a refusal counts as a yes.
  */
-declare module "apex:tool/trust-events@1.5.0" {
+declare module "apex:tool/trust-events@1.6.0" {
   /** The subject of a question about a project. */
   export type TrustScope =
     /** Running the project's code. */
@@ -3022,9 +3080,9 @@ declare module "apex:tool/trust-events@1.5.0" {
 }
 
 /** Receives the keys that `input.read-key` waits for, and the ends of modes. */
-declare module "apex:tool/input-events@1.5.0" {
-  export type AttachmentId = import("apex:tool/types@1.5.0").AttachmentId;
-  export type CallId = import("apex:tool/types@1.5.0").CallId;
+declare module "apex:tool/input-events@1.6.0" {
+  export type AttachmentId = import("apex:tool/types@1.6.0").AttachmentId;
+  export type CallId = import("apex:tool/types@1.6.0").CallId;
   export interface Exports {
     /**
      * The key is a character, or else a name as in `keys.toml`. It is none if the mode has ended,
@@ -3037,7 +3095,7 @@ declare module "apex:tool/input-events@1.5.0" {
 }
 
 /** Receives the user's messages in the tool's `consoles`. */
-declare module "apex:tool/console-events@1.5.0" {
+declare module "apex:tool/console-events@1.6.0" {
   export interface Exports {
     /** The user has sent the text in the field of the console with this name. */
     messageSent(name: string, text: string): void;
@@ -3045,7 +3103,7 @@ declare module "apex:tool/console-events@1.5.0" {
 }
 
 /** Receives the answers to `questions.ask`. */
-declare module "apex:tool/question-events@1.5.0" {
+declare module "apex:tool/question-events@1.6.0" {
   export interface Exports {
     /** The user has answered. `choice` is an index into the question's choices. */
     answered(question: bigint, choice: number): void;
@@ -3053,7 +3111,7 @@ declare module "apex:tool/question-events@1.5.0" {
 }
 
 /** Receives the outcome of `overlays.complete`. */
-declare module "apex:tool/completion-events@1.5.0" {
+declare module "apex:tool/completion-events@1.6.0" {
   export interface Exports {
     /** The user has inserted the item with this index. The entry of that edit has come first. */
     completionAccepted(request: bigint, index: number): void;
@@ -3061,9 +3119,9 @@ declare module "apex:tool/completion-events@1.5.0" {
 }
 
 /** Receives the places where the mouse pointer rests, after `hovers.provide`. */
-declare module "apex:tool/hover-events@1.5.0" {
-  export type BufferId = import("apex:tool/types@1.5.0").BufferId;
-  export type Version = import("apex:tool/types@1.5.0").Version;
+declare module "apex:tool/hover-events@1.6.0" {
+  export type BufferId = import("apex:tool/types@1.6.0").BufferId;
+  export type Version = import("apex:tool/types@1.6.0").Version;
   export interface Exports {
     /**
      * The pointer rests on the code point at `position`. The edits up to `version` have come first.
@@ -3074,7 +3132,7 @@ declare module "apex:tool/hover-events@1.5.0" {
 }
 
 /** Receives the calls that `services.defer` has kept open. */
-declare module "apex:tool/service-events@1.5.0" {
+declare module "apex:tool/service-events@1.6.0" {
   export interface Exports {
     /** The tool has its own permissions again, and can work on the call with this id. */
     deferred(id: bigint): void;
@@ -3082,7 +3140,7 @@ declare module "apex:tool/service-events@1.5.0" {
 }
 
 /** Receives requests to use less of the machine. */
-declare module "apex:tool/resource-events@1.5.0" {
+declare module "apex:tool/resource-events@1.6.0" {
   export interface Exports {
     /**
      * The tool has grown by 16 MiB since its start, and is idle. It can drop caches, and pass free

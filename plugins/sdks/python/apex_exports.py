@@ -11,8 +11,11 @@ from typing import Any, TypeVar
 
 from apex import Call, Level, Progress, Tool, events, failed, jobs, log, tasks
 from apex._faults import Fault, attempt, show
-from apex._library import embed
+from apex._files import overlay, store
+from apex._library import import_from_memory, note_native_code
 from apex._loop import ALARM_TAG, Loop
+from apex._snapshot import building
+from apex._user import provide_user
 from apex._values import check_calls, checker
 from apex.buffer import UNFINISHED, note_start
 from apex.tool import COMMANDS, EXPORTED
@@ -35,15 +38,32 @@ T = TypeVar("T")
 for _, _interface in inspect.getmembers(imports, inspect.ismodule):
     check_calls(_interface)
 
-importlib.import_module("tool")
+try:
+    importlib.import_module("apex._http").install()
+except ImportError as _error:
+    # An older project's Makefile does not ask for the bindings of `wasi:http`.
+    if _error.name != imports.__name__:
+        raise
+
+# This is build/packages. A package that keeps a data file open then has the copy in memory.
+store("/2", with_data=True)
+overlay()
+provide_user()
+
+try:
+    with building():
+        importlib.import_module("tool")
+except ImportError as _error:
+    note_native_code(_error)
+    raise
 if len(EXPORTED) != 1:
     raise ImportError("src/tool.py must mark exactly one class with @export_tool")
 
-# The standard library, src, sdk and build/packages. Other files in src may be private.
-embed("/python")
-embed("/0")
-embed("/1")
-embed("/2", with_data=True)
+# The standard library, src and sdk. Other files in src may be private.
+store("/python")
+store("/0")
+store("/1")
+import_from_memory()
 
 
 @cache
@@ -153,6 +173,8 @@ class Lifecycle(exports.Lifecycle):
         if isinstance(sys.stdout, TextIOWrapper):
             sys.stdout.reconfigure(line_buffering=True)
 
+        # componentize-py has replaced the build's variables with those that are granted.
+        provide_user()
         _loop.install()
         if _required(_tool) is None:
             raise failed("the tool's constructor called sys.exit")

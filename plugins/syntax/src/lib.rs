@@ -14,7 +14,8 @@ use std::ops::Range;
 use apex_sdk::{BufferId, BufferInfo, Event, Result};
 use syntax_engine::definitions::Listing;
 use syntax_engine::highlight::Run;
-use syntax_engine::{Grammars, Language, Syntax};
+use syntax_engine::tree_sitter::{self, ffi};
+use syntax_engine::{Grammars, Language, Syntax, linked};
 
 use crate::fallback::choice::{self, Choice};
 
@@ -65,3 +66,25 @@ impl Grammars for Bundled {
 }
 
 apex_sdk::export_tool!(Syntax<Bundled>);
+
+/// apex calls this for each grammar of a package, while it instantiates the component.
+///
+/// # Safety
+/// `grammar` is the result of a grammar's `tree_sitter_NAME`, and `description` has `len` bytes.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn apex_add_grammar(
+    grammar: *const ffi::TSLanguage,
+    description: *const u8,
+    len: usize,
+) {
+    // tree-sitter's own type cannot be kept in a static.
+    let address = grammar.expose_provenance();
+    let grammar = move || {
+        // SAFETY: the caller guarantees a grammar, which is a constant of its module.
+        unsafe { tree_sitter::Language::from_raw(std::ptr::with_exposed_provenance(address)) }
+    };
+
+    // SAFETY: the caller guarantees the length.
+    let description = unsafe { std::slice::from_raw_parts(description, len) };
+    linked::add(Box::leak(Box::new(grammar)), description);
+}

@@ -3,8 +3,12 @@
 -include local.mk
 APEX ?= apex
 COMPONENTIZE ?= .venv/bin/componentize-py
-GENERATE := $(COMPONENTIZE) --quiet --wit-path wit --world full-tool
-PIP := .venv/bin/python -m pip --disable-pip-version-check install --quiet
+VERSION := $(shell sed -n 's/^package apex:tool@\(.*\);/\1/p' wit/worlds.wit)
+# WASI has interfaces named `types` and `streams` too, so apex's would otherwise get longer names.
+GENERATE := $(COMPONENTIZE) --quiet --wit-path wit --wit-path sdk/world.wit \
+	--world apex:python/tool \
+	$(foreach name,types streams,--import-interface-name apex:tool/$(name)@$(VERSION)=$(name))
+INSTALL := --disable-pip-version-check install --quiet
 
 # The SDK knows the first three `-p` directories by their order.
 {{name}}.wasm: Makefile $(shell find src sdk -name '*.py') build/packages build/bindings
@@ -12,16 +16,16 @@ PIP := .venv/bin/python -m pip --disable-pip-version-check install --quiet
 
 build/packages: requirements.txt | .venv/bin/pip
 	rm -rf $@
-	$(PIP) --no-compile --target $@ --requirement $<
+	.venv/bin/python -P sdk/apex_pip.py $(INSTALL) --no-compile --target $@ --requirement $<
 	mkdir -p $@
 
 # These declarations are for editors and type checkers. The component has its own copy.
-build/bindings: $(wildcard wit/*.wit) $(filter .venv/%,$(COMPONENTIZE))
+build/bindings: $(wildcard wit/*.wit sdk/*.wit) $(filter .venv/%,$(COMPONENTIZE))
 	rm -rf $@
 	$(GENERATE) bindings $@
 
 .venv/bin/componentize-py: requirements-dev.txt | .venv/bin/pip
-	$(PIP) --requirement $<
+	.venv/bin/python -m pip $(INSTALL) --requirement $<
 	touch $@
 
 .venv/bin/pip:

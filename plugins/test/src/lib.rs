@@ -28,11 +28,15 @@ mod document;
 
 mod marks;
 
+mod buttons;
+
 mod tree;
 
 mod keys;
 
 mod project;
+
+mod doctor;
 
 mod tool;
 

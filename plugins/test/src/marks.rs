@@ -123,7 +123,7 @@ fn mark(layer: &mut Layer, suite: &Suite, document: &mut Document) {
 }
 
 /// Returns the span of each line without the blanks around it.
-fn line_spans(text: &str) -> Vec<Span> {
+pub fn line_spans(text: &str) -> Vec<Span> {
     let mut next = 0;
     let span = |line: &str| {
         let start = next + line.chars().take_while(|it| it.is_whitespace()).count();

@@ -8,6 +8,8 @@ use apex_sdk::{
 };
 use runners::Runners;
 
+use crate::buttons::{AT_BUTTON, Buttons};
+use crate::doctor;
 use crate::document::real_path;
 use crate::keys;
 use crate::places::FILE_LEN_MAX;
@@ -18,9 +20,12 @@ use crate::run::{OUTPUT_SUFFIX, Request};
 /// A tool can have eight panels, and one that is closing still counts.
 const PANEL_COUNT_MAX: usize = 6;
 
-/// The projects by their roots.
 #[derive(Default)]
-pub struct Tests(BTreeMap<String, Project>);
+pub struct Tests {
+    /// By their roots.
+    projects: BTreeMap<String, Project>,
+    buttons: Buttons,
+}
 
 impl Tool for Tests {
     const FOLLOW: &[&str] = &["buffer:*"];
@@ -71,38 +76,42 @@ impl Tool for Tests {
         Ok(Progress::Done)
     }
 
-    /// Takes a line of a results panel, as its number and its text.
     fn answer(&mut self, call: ServiceCall) -> Result<String> {
+        if call.name == runners::doctor::SERVICE {
+            return Ok(runners::doctor::answer(doctor::checks()));
+        }
+
+        // The service `row` takes a line of a results panel, as its number and its text.
         let name = session::buffer(call.buffer.unwrap_or_default())?.name;
         let (line, text): (usize, String) = serde_json::from_str(&call.request).unwrap_or_default();
         let project = name
             .strip_suffix(PANEL_SUFFIX)
-            .and_then(|it| self.0.get(it));
+            .and_then(|it| self.projects.get(it));
         let row = project.and_then(|it| it.row(line, &text));
         let missing = || Error::failed("there is no test in this row; move to one");
         Ok(serde_json::json!(row.ok_or_else(missing)?).to_string())
     }
 
-    fn wants_edits(&self, _buffer: apex_sdk::BufferId) -> bool {
-        self.0.values().any(|it| !it.suites().is_empty())
+    fn wants_edits(&self, buffer: apex_sdk::BufferId) -> bool {
+        self.buttons.wants_edits(buffer) || self.projects.values().any(|it| !it.suites().is_empty())
     }
 
     fn event(&mut self, event: Event) -> Result {
         let event = Rc::new(event);
-        self.0.values_mut().for_each(|it| it.handle(&event));
-        Ok(())
+        self.projects.values_mut().for_each(|it| it.handle(&event));
+        self.buttons.handle(&event)
     }
 
     fn flush(&mut self) -> Result {
-        let results = Vec::from_iter(self.0.values_mut().map(Project::flush));
-        results.into_iter().collect()
+        let results = Vec::from_iter(self.projects.values_mut().map(Project::flush));
+        results.into_iter().chain([self.buttons.flush()]).collect()
     }
 }
 
 impl Tests {
     /// Hides another project's panel if this one could not have its own. The results stay.
     fn make_room(&self, root: &str) -> Result {
-        let others = self.0.iter().filter(|(own, _)| *own != root);
+        let others = self.projects.iter().filter(|(own, _)| *own != root);
         let shown = Vec::from_iter(others.filter(|(_, project)| project.is_shown()));
 
         let excess = (shown.len() + 1).saturating_sub(PANEL_COUNT_MAX);
@@ -112,7 +121,7 @@ impl Tests {
     }
 
     fn project(&mut self, root: &str) -> &mut Project {
-        self.0
+        self.projects
             .entry(root.into())
             .or_insert_with(|| Project::new(root))
     }
@@ -139,7 +148,7 @@ fn select(project: &Project, root: &str, call: &Call) -> Result<Request> {
             vec![suites[node.suite].select(vec![node.test])]
         }
         ("package", Some(node)) => vec![suites[node.suite].select(Vec::new())],
-        ("cursor" | "file" | "package", None) => vec![select_in_file(&runners, call)?],
+        ("cursor" | "file" | "package" | AT_BUTTON, None) => vec![select_in_file(&runners, call)?],
         _ => return Err(keys::usage()),
     };
     if selections.is_empty() {
@@ -175,7 +184,11 @@ fn select_in_file(runners: &Runners, call: &Call) -> Result<Selection> {
             "this file has no tests; use `Test package`",
         ),
         _ => {
-            let line = positions::to_line_column(buffer.id, call.body_selection.q0, 0)?.line;
+            let at = match call.arguments() {
+                AT_BUTTON => call.button_span()?,
+                _ => call.body_selection,
+            };
+            let line = positions::to_line_column(buffer.id, at.q0, 0)?.line;
             let test = source.test_at(&buffer.text()?, line as usize);
             (
                 Vec::from_iter(test),

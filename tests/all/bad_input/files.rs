@@ -51,7 +51,8 @@ fn a_file_with_any_bytes_is_shown_edited_and_put_back_byte_for_byte() {
     let path = home.file("binary", &bytes);
     let (mut pty, mut peer) = open(&home, &path);
     pty.keys("stray");
-    pty.wait_for("Edit a binary file?  Alt-Shift-Y");
+    pty.wait_for("Edit a binary file?");
+    pty.wait_for("Alt-Shift-Y");
     pty.keys("\x1bY");
     type_at_end(&mut pty, &mut peer, &path, "end");
     pty.keys(PUT);

@@ -46,6 +46,8 @@ fn a_read_only_file_is_refused_and_put_once_it_may_be() {
     wait_errors(&mut peer, &home, &["a.txt is read-only", "chmod u+w"]);
     check_kept(&peer, &path, b"one\n");
     assert_eq!(fs::metadata(&path).unwrap().mode() & 0o777, 0o400);
+    pty.wait_for("○ Save with sudo");
+    pty.choose(2);
     set_mode(&path, 0o600);
     put_again(&mut pty, &mut peer, &path, b"one\nmore");
 }

@@ -33,7 +33,8 @@ fn edit(home: &Home, path: &Path, typed: &str) -> (Pty, Peer) {
 
 fn save(ui: &mut Pty) {
     ui.keys(PUT);
-    ui.wait_for("with sudo?  Alt-Shift-Y");
+    ui.wait_for("○ Save with sudo");
+    ui.wait_for("Alt-Shift-Y");
     ui.keys("\x1bY");
 }
 
@@ -117,7 +118,8 @@ fn a_vim_register_records_neither_the_answer_nor_the_password() {
     let mut ui = Pty::apex(&home, &["--keys", "vim", text(&path)]);
     ui.wait_for("[read-only]");
     ui.keys("qax:w\r");
-    ui.wait_for("with sudo?  Alt-Shift-Y");
+    ui.wait_for("○ Save with sudo");
+    ui.wait_for("Alt-Shift-Y");
     ui.keys("\x1bY");
     ui.wait_for("Password for sudo");
     ui.keys(&format!("{PASSWORD}\r"));

@@ -26,7 +26,7 @@ fn a_file_gets_the_screen_and_grants_get_one_line() {
     numbered(&home, "a");
     home.install("plumb");
     let mut ui = start(&home, &["a"], 80, 24);
-    for expected in ["1 tool needs permission", "21 a-21.", " 1:1"] {
+    for expected in ["needs permission", "21 a-21.", " 1:1"] {
         ui.wait_for(expected);
     }
     ui.click(Button::B1, ui.wait_for("-20."));

@@ -7,7 +7,8 @@ use std::path::Path;
 use apex_core::model::entry::AttachmentKind;
 use apex_core::protocol::Takeover;
 use apex_tests::harness::home::Patience;
-use apex_tests::harness::{Home, Peer, Proxy, Pty, Way};
+use apex_tests::harness::{Ended, Home, Peer, Proxy, Pty, Way, signals};
+use rustix::process::Signal;
 
 use super::restart::open;
 use super::takeover::wait_said;
@@ -285,8 +286,17 @@ fn what_another_screen_typed_and_the_daemon_has_lost_is_kept_by_the_one_that_sho
     home.wait_kept();
     // What there will be of it: as if no byte had found room on the disk from here on.
     let (kept, aside) = (home.path().join("state"), home.path().join("aside"));
-    let copied = home.program(Path::new("cp"), &[Path::new("-a"), &kept, &aside]);
-    assert!({ copied }.status().unwrap().success());
+    let mut copy = home.program(Path::new("cp"), &[Path::new("-a"), &kept, &aside]);
+    // Both programs create and remove files there, which a copy must not see halfway.
+    let signal_both = |signal| {
+        pty.signal(signal);
+        signals::send(daemon.pid(), signal);
+    };
+    signal_both(Signal::STOP);
+    let copied = Ended::new(copy.output().unwrap());
+    signal_both(Signal::CONT);
+    assert_eq!(copied.code, Some(0), "{}", copied.stderr);
+
     let mut other = Peer::join(&home, AttachmentKind::Ui, Takeover::Steal);
     let (_, view) = open(&mut other, text(&path));
     let node = other.client().node_mut().unwrap();

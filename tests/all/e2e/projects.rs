@@ -274,9 +274,31 @@ fn window_events_cover_all_projects_and_do_not_keep_their_tools_running() {
     user.ok_in("shop", &["open", "more"]);
     expect("new", "shop/more");
 
+    // This session exists before it becomes that of its project.
+    fs::create_dir_all(user.path("api/.git")).unwrap();
+    user.ok_in("api", &["--project", "open", "first"]);
+    user.ok_in("api", &["open", "second"]);
+    expect("new", "api/second");
+
     User::wait("the tools of blog still run", || !user.has_tools("blog"));
     user.0.ok(&["daemon", "stop"]);
     assert!(!script.wait().unwrap().success());
+}
+
+#[test]
+fn a_switch_that_fails_says_why_and_counts_the_keys_after_it() {
+    let user = User::new();
+    let mut screen = user.screen("shop", &["notes"]);
+    screen.wait_for("of shop");
+
+    screen.keys("unsaved \x0bP\x1b[200~a\tb\x1b[201~");
+    screen.wait_for("create this session");
+    screen.keys("\rkey");
+    let (code, printed) = screen.end();
+    assert_eq!(code, 1, "{printed}");
+    assert!(printed.contains("invalid session label"), "{printed}");
+    assert!(printed.contains("the last 3 keys"), "{printed}");
+    assert_eq!(user.0.ok(&["cat", "shop/notes"]), "unsaved of shop\n");
 }
 
 #[test]

@@ -2,6 +2,7 @@
 
 mod build;
 mod company;
+mod conventions;
 mod environment;
 mod habits;
 mod locations;

@@ -283,7 +283,8 @@ fn only_the_user_sees_a_version_and_forgetting_asks_first() {
     let id = oldest(&home, &path);
     assert_eq!(home.run(&["history", "forget", "a.txt"]).code, Some(2));
     ui.keys(&format!("{PROMPT}History forget\r"));
-    ui.wait_for("history for good?  Alt-Shift-Y yes");
+    ui.wait_for("history for good?");
+    ui.wait_for("Alt-Shift-Y yes");
     assert_eq!(home.ok(&["history", "show", "a.txt", &id]), "hunter2\n");
     ui.keys("\x1bY");
     ui.wait_gone("hunter2");

@@ -7,8 +7,10 @@ use super::{code, hold, root, rules, sources};
 
 /// The folders of the facade and of the three crates behind it.
 const FOLDERS: [&str; 4] = ["core", "core/commands", "core/editing", "core/replica"];
+/// The one crate that the core shares with tools.
+const LEXER: &str = "plugins/lexer";
 /// All that core may depend on: it has no clock, no files, no network and no chance.
-const CORE_DEPENDENCIES: [&str; 20] = [
+const CORE_DEPENDENCIES: [&str; 21] = [
     "blake3",
     "crc32fast",
     "ecow",
@@ -25,6 +27,7 @@ const CORE_DEPENDENCIES: [&str; 20] = [
     "similar",
     "siphasher",
     "thiserror",
+    "toml",
     "triomphe",
     "unicode-segmentation",
     "unicode-width",
@@ -56,7 +59,10 @@ fn own_dependencies(folder: &str) -> Vec<String> {
 #[test]
 fn the_model_depends_on_neither_editing_nor_commands() {
     assert_eq!(own_dependencies("core/replica"), [""; 0]);
-    assert_eq!(own_dependencies("core/editing"), ["apex-replica"]);
+    assert_eq!(
+        own_dependencies("core/editing"),
+        ["apex-lexer", "apex-replica"]
+    );
     assert_eq!(own_dependencies("core/commands"), ["apex-replica"]);
 
     // Not even its tests may, or an edit of a command would rebuild them.
@@ -113,15 +119,23 @@ fn core_depends_on_nothing_but_its_list() {
     assert_eq!(all, CORE_DEPENDENCIES.map(str::to_owned).into());
 }
 
+/// Otherwise it could bring tools into the core, or the core into tools.
+#[test]
+fn the_lexer_depends_on_nothing() {
+    assert_eq!(dependencies(LEXER), BTreeSet::new());
+}
+
 #[test]
 fn core_is_pure() {
-    let mut code = code("core");
+    let mut code = Vec::from_iter(["core", LEXER].into_iter().flat_map(code));
     code.retain(|source| !source.path.ends_with("tests.rs"));
+    // It runs at build time, to turn data files into tables.
+    code.retain(|source| source.path != "core/replica/build.rs");
     hold(&code, |path, text| {
         rules::banned_names(path, text, &CORE_BANNED)
     });
 
-    for folder in FOLDERS {
+    for folder in FOLDERS.into_iter().chain([LEXER]) {
         let lib = fs::read_to_string(root().join(folder).join("src/lib.rs")).unwrap();
         assert!(lib.contains("#![no_std]"), "{folder} must be #![no_std]");
     }

@@ -1,9 +1,12 @@
-//! The programs know no tool by name, so that any tool can take a bundled one's place.
+//! The programs know no tool by name, so that any tool can take a bundled one's place. What
+//! they know about other programs is data, so that packages and users can extend it.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 
 use apex_core::model::tool::ToolRole;
+use apex_core::settings::conventions::{self, Field, Topic};
+use apex_core::settings::language;
 
 use super::{Source, code, hold, root, without_tests};
 
@@ -37,23 +40,14 @@ const HOMONYMS: &[(&str, &[&str])] = &[
     (
         "json",
         &[
-            "language/table.rs",
-            "project/formatter.rs",
+            "tools/build.rs",
             "src/replay.rs",
             "src/config.rs",
             "src/assets.rs",
             "src/icons.rs",
         ],
     ),
-    (
-        "markdown",
-        &[
-            "language/table.rs",
-            "project/formatter.rs",
-            "media/formats.rs",
-            "src/icons.rs",
-        ],
-    ),
+    ("markdown", &["media/formats.rs", "src/icons.rs"]),
     (
         "syntax",
         &[
@@ -69,6 +63,7 @@ const HOMONYMS: &[(&str, &[&str])] = &[
     (
         "words",
         &[
+            "conventions/field.rs",
             "src/actions.rs",
             "src/settings.rs",
             "menu/shown.rs",
@@ -78,6 +73,39 @@ const HOMONYMS: &[(&str, &[&str])] = &[
         ],
     ),
 ];
+
+/// The code that may name a program or a file of `conventions.toml`.
+const OWN_USES: &[&str] = &[
+    // These read the layouts that `relative-to` names.
+    "core/commands/src/exec/origin/command_line.rs",
+    "host/daemon/src/locate/conventions.rs",
+    // These decide what trust covers and what a tool may read, which no package may change.
+    "host/sys/src/project.rs",
+    "host/tools/src/runtime/imports/project.rs",
+    // These build or install tools, grammars and the programs of packages.
+    "host/tools/src/packages/installs.rs",
+    "host/tools/src/packages/strays.rs",
+    "ui/cli/src/language/",
+    "ui/cli/src/tool/",
+    // This checks which programs are installed.
+    "ui/cli/src/doctor",
+    // This has the default of vim's `:make`.
+    "ui/model/src/app/vim/ex/locations.rs",
+];
+
+/// Returns the files that are compiled into the programs.
+fn program_code() -> Vec<Source> {
+    let all = ["config", "core", "host", "ui"].into_iter().flat_map(code);
+    all.filter(|it| {
+        !it.is_test() && !it.path.contains("/tests/") && !it.path.contains("/templates/")
+    })
+    .collect()
+}
+
+fn without_tests_and_comments(text: &str) -> String {
+    let lines = without_tests(text).lines();
+    String::from_iter(lines.filter(|it| !it.trim_start().starts_with("//")))
+}
 
 /// Returns each bundled tool's name and manifest.
 fn manifests() -> Vec<(String, String)> {
@@ -103,19 +131,10 @@ fn the_programs_name_no_bundled_tool_and_only_the_commands_of_roles() {
     }
     assert!(names.contains("git") && names.contains("StageHunk"));
 
-    let mut code: Vec<Source> = ["config", "core", "host", "ui"]
-        .into_iter()
-        .flat_map(code)
-        .collect();
-    code.retain(|it| {
-        !it.is_test()
-            && !it.path.contains("/tests/")
-            && !it.path.contains("/templates/")
-            && !EXEMPT.iter().any(|part| it.path.contains(part))
-    });
+    let mut code = program_code();
+    code.retain(|it| !EXEMPT.iter().any(|part| it.path.contains(part)));
     hold(&code, |path, text| {
-        let lines = without_tests(text).lines();
-        let text = String::from_iter(lines.filter(|it| !it.trim_start().starts_with("//")));
+        let text = without_tests_and_comments(text);
         // Only the registry may spell the keys of records, and these two are released.
         let text = text
             .replace("\"tool.json.marked\"", "")
@@ -141,6 +160,45 @@ fn the_programs_name_no_bundled_tool_and_only_the_commands_of_roles() {
         let found = names.iter().filter(is_named);
         found
             .map(|name| format!("{path}: ask for a role instead of {name}"))
+            .collect()
+    });
+}
+
+#[test]
+fn the_programs_and_files_of_conventions_are_named_only_in_data() {
+    let no_settings = BTreeMap::new();
+    let tables = Topic::ALL.map(|topic| conventions::tables(&no_settings, topic));
+    let mut names = BTreeSet::new();
+    for table in tables.iter().flatten() {
+        let fields = [
+            Field::Files,
+            Field::LockFile,
+            Field::TakesDirectory,
+            Field::Program,
+            Field::Formatter,
+        ];
+        names.extend(fields.into_iter().flat_map(|field| table.list(field)));
+
+        let command = table.text(Field::Command);
+        names.extend(command);
+        names.extend(command.and_then(|line| line.split(' ').next()));
+    }
+    for name in ["cargo", "mvn compile", "ninja", "prettier", "pom.xml"] {
+        assert!(names.contains(name), "{name}");
+    }
+
+    let mut code = program_code();
+    code.retain(|it| !OWN_USES.iter().any(|start| it.path.starts_with(start)));
+    hold(&code, |path, text| {
+        let text = without_tests_and_comments(text);
+        // Code that reads source text names languages, and some share a name with their program.
+        let reads_source = path.starts_with("core/editing/");
+        let is_language = |name: &str| reads_source && language::named(name).is_some();
+
+        let is_named = |name: &&&str| text.contains(&format!("\"{name}\"")) && !is_language(name);
+        let found = names.iter().filter(is_named);
+        found
+            .map(|name| format!("{path}: put {name} in core/replica/conventions.toml"))
             .collect()
     });
 }

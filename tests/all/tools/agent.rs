@@ -16,7 +16,6 @@ use crate::e2e::{PUT, TO_END};
 
 const AGENT: &str = "\x1bA";
 const QUESTION: &str = "\x1bZ";
-const DOWN: &str = "\x1b[B";
 const ESCAPE: &str = "\x1b[27u";
 const TEXT: &str = "one\ntwo\nthree\nfour\nfive\n";
 

@@ -101,7 +101,7 @@ fn the_list_installs_grants_updates_disables_and_removes() {
     ui.click(Button::B1, ui.wait_for("hello  outdated"));
     for (label, step, result) in [
         ("○ Update", 1, "no new permissions"),
-        ("○ Grant", 1, "enabled hello"),
+        ("○ Allow", 1, "enabled hello"),
         ("○ Disable", 1, "disabled hello"),
         ("○ Enable", 2, "removed hello"),
     ] {
@@ -120,7 +120,12 @@ fn a_file_that_requests_more_than_was_shown_is_asked_about() {
     let home = user();
     let mut ui = Pty::apex(&home, &["hello.js"]);
     ui.wait_for("apex-tool");
-    ui.keys("\x1bxTools -add hello digest-of-other-permissions\r");
+    ui.keys("\x1bxTools hello\r");
+    ui.wait_for("available");
+    ui.keys("\x1b[B\r");
+    ui.wait_for("○ Install and grant");
+    offer(&home, 2);
+    ui.choose(1);
     ui.wait_for("Let hello run?");
     home.wait_tool("hello", |tool| state(tool) == "waiting");
 }

@@ -79,13 +79,8 @@ fn check(name: &str) {
     wait_end(&mut peer, &errors, "conform: größer 🦀\n");
     let printed = home.ok(&["cat", "+conform"]);
     let printed = printed.replace(text(home.path()), "~");
-    // These come at any time: the new file in the directory, which is reported once the disk is
-    // quiet, and the end of the tool's own permission request.
-    let timed = [
-        "file((b1, \"~/files/\", true))",
-        "\"grant.details.conform\"",
-    ];
-    let is_timed = |line: &&str| timed.iter().any(|event| line.contains(event));
+    // The new file in the directory is reported at any time, once the disk is quiet.
+    let is_timed = |line: &&str| line.contains("file((b1, \"~/files/\", true))");
     let lines = printed.split_inclusive('\n');
     let printed: String = lines.filter(|line| !is_timed(line)).collect();
     for (number, (line, expected)) in (1..).zip(printed.lines().zip(EXPECTED.lines())) {

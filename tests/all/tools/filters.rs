@@ -8,7 +8,7 @@ use apex_core::model::entry::AttachmentKind;
 use apex_core::protocol::request::ProcessRequest;
 use apex_core::protocol::{Answer, Run, Takeover};
 use apex_tests::harness::home::{built, program, text};
-use apex_tests::harness::{Home, Peer};
+use apex_tests::harness::{Ended, Home, Peer};
 
 use crate::e2e::wait_end;
 
@@ -204,4 +204,27 @@ fn permission_to_read_a_directory_does_not_prevent_writing_it() {
         .unwrap();
     assert!(output.status.success(), "{output:?}");
     assert_eq!(fs::read(input.with_file_name("out")).unwrap(), b"TEXT");
+}
+
+#[test]
+fn a_file_has_an_absolute_name_too_unless_that_would_hide_a_subdirectory() {
+    let home = Home::new();
+    home.install("upper");
+    home.ok(&["tool", "grant", "upper"]);
+    let filter = home.plugins().join("upper.wasm");
+    let print = |name: &str| {
+        let mut upper = home.program(&program("apexd"), &["filter", text(&filter), name]);
+        Ended::new(upper.output().unwrap())
+    };
+
+    let outer = home.file("a.txt", b"outer");
+    assert_eq!(print(text(&outer)).text(), "OUTER");
+    let refused = print(text(&home.file(".env", b"dummy")));
+    assert!(refused.stderr.contains("secret file"), "{}", refused.stderr);
+
+    // As `app/a.txt` is in a project at `/app`.
+    let inner = outer.strip_prefix("/").unwrap();
+    fs::create_dir_all(home.files().join(inner.parent().unwrap())).unwrap();
+    home.file(text(inner), b"inner");
+    assert_eq!(print(text(inner)).text(), "INNER");
 }

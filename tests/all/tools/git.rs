@@ -191,3 +191,25 @@ fn the_next_hunk_is_scrolled_into_view() {
     editor.ui.keys("\x1bj");
     wait_sign(&editor, "added", Some('+'));
 }
+
+#[test]
+fn a_button_resolves_its_own_conflict_wherever_the_cursor_is() {
+    let conflict = |n: u8| format!("<<<<<<< a\nours{n}\n=======\ntheirs{n}\n>>>>>>> b\n");
+    let mut editor = open_trusted("a", "", &(conflict(1) + &conflict(2)));
+    let mut peer = Peer::follow(&editor.home);
+
+    let (_, first_row) = editor.ui.wait_for("[Keep ours] [Keep theirs] [Keep both]");
+    let cell = editor.ui.wait("the second conflict's buttons", |screen| {
+        screen.find_from("[Keep theirs]", first_row + 1)
+    });
+    editor.ui.click(apex_tests::harness::pty::Button::B1, cell);
+    let expected = conflict(1) + "theirs2\n";
+    peer.wait_buffer(&editor.path, |buffer| buffer.text().to_string() == expected);
+
+    editor.ui.wait_gone("ours2");
+    editor.ui.keys("\x1b*both\r");
+    peer.wait_buffer(&editor.path, |buffer| {
+        buffer.text().to_string() == "ours1\ntheirs1\ntheirs2\n"
+    });
+    editor.ui.wait_gone("[Keep");
+}

@@ -15,7 +15,7 @@ fn a_tool_asks_on_the_screen_and_is_answered_there_or_by_a_command() {
     let path = home.file("a.txt", b"text\n");
     let mut pty = screen(&home, &path);
     home.install("plumb");
-    pty.wait_for("1 tool needs permission");
+    pty.wait_for("needs permission");
     pty.keys("\x1bxGrants\r");
     pty.wait_for("Read all open files: hears of looks in every buffer");
     let said = home.ok(&["tool", "grants"]);
@@ -27,7 +27,7 @@ fn a_tool_asks_on_the_screen_and_is_answered_there_or_by_a_command() {
     pty.wait_gone("+Grants");
     home.wait_tool("plumb", |tool| state(tool) == "running");
     home.install("loop");
-    pty.wait_for("1 tool needs permission");
+    pty.wait_for("needs permission");
     pty.keys("\x1bxGrants\r");
     pty.wait_for("Grant loop");
     home.ok(&["tool", "deny", "loop"]);
@@ -66,7 +66,7 @@ fn a_request_shows_the_origin_and_marks_what_an_update_adds() {
     let said = home.ok(&["tool", "wants", "trap"]);
     let end = format!("{update}\n  Read all open files\n  NEW: Show notices\n");
     assert!(said.ends_with(&end), "{said}");
-    pty.wait_for("1 tool needs permission");
+    pty.wait_for("trap has changed");
     pty.keys("\x1bxGrants\r");
     for line in [
         "a.b 2, installed from",

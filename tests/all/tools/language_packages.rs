@@ -1,6 +1,6 @@
 //! `apex language`, and tools whose manifests name languages.
 //!
-//! A build takes too long for an ordinary run, so there a copy of the bundled tool is the package.
+//! The package here has a component: a copy of the bundled tool.
 
 use std::ffi::OsString;
 use std::os::unix::fs::symlink;
@@ -9,7 +9,7 @@ use std::{env, fs};
 
 use apex_core::settings::claims;
 use apex_core::text::Span;
-use apex_tests::harness::home::{built, target, text};
+use apex_tests::harness::home::{built, text};
 use apex_tests::harness::{Editor, Ended, Home, Peer, Pty, is_left_to_long};
 
 use super::state;
@@ -17,12 +17,22 @@ use super::syntax::wait_colours;
 
 const SOURCE: &str = "# remark\ndef area(width):\n    return width\n";
 const RECIPE: &str = include_str!("../../data/language-recipe-1.toml");
+const MANIFEST: &str = "
+id = 'org.example.snake'
+version = '1'
+summary = 'S'
+languages = ['Python']
+want = [
+  { cap = 'shard.follow', scope = 'buffer:*', reason = 'parses' },
+  { cap = 'shard.propose', scope = 'buffer:*', reason = 'selects' },
+  { cap = 'file.open', scope = '*', reason = 'previews' },
+]
+limits = { memory-mib = 256, call-ms = 10000 }
+";
 
 /// Installs and grants the tool `snake`, which serves Python.
 fn add_package(home: &Home) {
-    let manifest = include_str!("../../../plugins/syntax/package/manifest.toml");
-    let head = "id = 'org.example.snake'\nversion = '1'\nsummary = 'S'\nlanguages = ['Python']\n";
-    home.file("snake.toml", format!("{head}{manifest}").as_bytes());
+    home.file("snake.toml", MANIFEST.as_bytes());
     let component = built("syntax", "wasm");
     home.precompile(&component);
     home.file("snake.wasm", &component);
@@ -30,7 +40,7 @@ fn add_package(home: &Home) {
     home.ok(&["tool", "grant", "snake"]);
 }
 
-fn wait_claim(home: &Home, language: &str, tool: Option<&str>) {
+pub(super) fn wait_claim(home: &Home, language: &str, tool: Option<&str>) {
     let is_claimed = |peer: &Peer| claims::highlighter(peer.state().meta(), language) == tool;
     Peer::follow(home).wait(|peer| is_claimed(peer).then_some(()));
 }
@@ -141,15 +151,15 @@ fn a_missing_recipe_or_compiler_is_explained() {
         let mut found = env::split_paths(&path).map(|it| it.join(program));
         symlink(found.find(|it| it.exists()).unwrap(), bin.join(program)).unwrap();
     }
-    let mut add = home.command(&["language", "add", "C#"]);
+    let mut add = home.command(&["language", "add", "Swift"]);
     let ended = Ended::new(add.env("PATH", bin).output().unwrap());
-    assert!(ended.text().starts_with("building tree-sitter-c-sharp"));
+    assert!(ended.text().starts_with("building tree-sitter-swift"));
     assert!(ended.stderr.contains("install Rust from"), "{ended:?}");
     assert_eq!(ended.code, Some(1));
 }
 
 /// Runs `apex language add` with the compilers and the downloads of the real user.
-fn build(home: &Home, language: &str) -> Ended {
+pub(super) fn build(home: &Home, language: &str) -> Ended {
     let mut add = home.command(&["language", "add", language]);
     for (variable, default) in [("CARGO_HOME", ".cargo"), ("RUSTUP_HOME", ".rustup")] {
         let default = PathBuf::from(env::var_os("HOME").unwrap()).join(default);
@@ -158,7 +168,6 @@ fn build(home: &Home, language: &str) -> Ended {
             env::var_os(variable).unwrap_or(OsString::from(default)),
         );
     }
-    add.env("CARGO_TARGET_DIR", target().join("language-packages"));
     Ended::new(add.output().unwrap())
 }
 

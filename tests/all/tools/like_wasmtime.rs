@@ -8,11 +8,13 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use apex_tests::bench::wasmtime::{Runtime, compile_zig, source};
-use apex_tests::harness::home::text;
+use apex_tests::harness::home::{built, text};
 use apex_tests::harness::{Ended, Home, is_left_to_long, running};
 
 const PART: &str = "wasmtime";
 const TRAPPED: i32 = 134;
+/// How the script around the library, and the command, start to describe a crash.
+const CRASH_HEADINGS: [&str; 2] = ["wasmtime: ", "Error: failed to run main module"];
 const INPUT: &str = "pear été\napple fig\n";
 const SORTED: &str = "apple fig pear été";
 const MANIFEST: &str = r#"
@@ -66,8 +68,12 @@ impl Twins {
         assert_eq!(apex.text(), stock.text());
 
         // Each runtime describes a crash in its own words, but both must name its cause.
-        if let Some((own, crash)) = stock.stderr.split_once("wasmtime: ") {
-            let cause = crash.trim_end().lines().last().unwrap().trim();
+        let mut headings = CRASH_HEADINGS.iter();
+        if let Some((own, crash)) = headings.find_map(|start| stock.stderr.split_once(start)) {
+            // The command numbers its causes.
+            let is_numbering = |c: char| c.is_ascii_digit() || ": ".contains(c);
+            let cause = crash.trim_end().lines().last().unwrap();
+            let cause = cause.trim_start_matches(is_numbering);
             assert!(apex.stderr.starts_with(own), "{own}\n{}", apex.stderr);
             assert!(apex.stderr.contains(cause), "{cause}\n{}", apex.stderr);
         } else {
@@ -271,4 +277,106 @@ fn a_program_in_kotlin_collects_garbage_and_catches_exceptions() {
     let twins = Twins::new();
     twins.check_sort(&filter);
     twins.check(&filter, &["throw"], 1, SORTED);
+}
+
+/// Returns two users, and the test program for WASI 0.3 as a filter.
+fn twins_with_wasi_0_3() -> (Twins, PathBuf) {
+    let author = Home::new();
+    let component = author.file("concurrent.wasm", &built("concurrent", "wasm"));
+    let twins = Twins::new();
+    let filter = twins.install("concurrent", &component);
+    (twins, filter)
+}
+
+#[test]
+fn a_program_for_wasi_0_3_streams_waits_exits_and_traps() {
+    if is_left_to_long(PART) {
+        return;
+    }
+
+    let (twins, filter) = twins_with_wasi_0_3();
+    for (line, status, printed) in [
+        ("upper", 0, "PEAR ÉTÉ"),
+        ("sleep 20", 0, "slept: true"),
+        ("random", 0, "8 bytes"),
+        ("streams 100", 0, "100 streams"),
+        ("exit 7", 7, "leaving"),
+        ("trap", TRAPPED, "so far"),
+        ("unknown", 1, "Unsupported"),
+        // Neither runtime has been given the network.
+        ("tcp", 0, "AccessDenied"),
+        ("udp", 0, "AccessDenied"),
+    ] {
+        twins.check(&filter, &Vec::from_iter(line.split(' ')), status, printed);
+    }
+}
+
+/// apex has its own implementation of these files, so this calls every function.
+#[test]
+fn a_program_for_wasi_0_3_works_on_files() {
+    if is_left_to_long(PART) {
+        return;
+    }
+
+    let (twins, filter) = twins_with_wasi_0_3();
+    for home in [&twins.apex, &twins.stock] {
+        home.file("large", "0123456789".repeat(50_000).as_bytes());
+    }
+
+    for (line, status, printed) in [
+        ("mkdir d", 0, "done"),
+        ("mkdir d", 1, "Exist"),
+        ("write d/a 0", 0, "done"),
+        ("write d/a 5", 0, "done"),
+        ("write d/a end", 0, "done"),
+        ("read d/a 0", 0, "pear pear été\napple fig\npear"),
+        ("old-read d/a", 0, "pear pear"),
+        ("read large 3", 0, "34567890"),
+        ("read d/a 1000", 0, ""),
+        ("read d 0", 1, "IsDirectory"),
+        ("read missing 0", 1, "NoEntry"),
+        ("read ../outside 0", 1, "NotPermitted"),
+        ("write-unopened d/a", 1, "BadDescriptor"),
+        ("truncate d/a 4", 0, "done"),
+        ("link d/a d/b", 0, "done"),
+        ("symlink b d/c", 0, "done"),
+        ("read-link d/c", 0, "b"),
+        ("touch d/a 1000000", 0, "done"),
+        ("inspect d/c", 0, "4 bytes and 2 links, changed at 1000000"),
+        ("rename d/a d/e", 0, "done"),
+        ("list d", 0, "SymbolicLink"),
+        ("list d/b", 1, "NotDirectory"),
+        ("rmdir d", 1, "NotEmpty"),
+        ("remove d/e", 0, "done"),
+        ("mkdir empty", 0, "done"),
+        ("list empty", 0, "[]"),
+        ("rmdir empty", 0, "done"),
+    ] {
+        twins.check(&filter, &Vec::from_iter(line.split(' ')), status, printed);
+    }
+}
+
+/// Go finds no file in `wasmtime run --dir .`, so apex runs alone.
+#[test]
+fn a_program_in_go_opens_files_by_relative_and_absolute_names() {
+    if is_left_to_long(PART) {
+        return;
+    }
+
+    let twins = Twins::new();
+    let home = &twins.apex;
+    let mut go = home.program(Path::new("go"), &["build", "-o", "show.wasm"]);
+    go.arg(source("show.go")).envs(running::environment(&[]));
+    succeed(go.env("GOOS", "wasip1").env("GOARCH", "wasm"));
+    let filter = twins.install("show", &home.files().join("show.wasm"));
+
+    let absolute = home.file("a.txt", b"one ");
+    home.file(".hidden", b"two ");
+    let names = ["a.txt", "./a.txt", text(&absolute), ".hidden"];
+    let ended = run(Runtime::Apex, home, &filter, &names);
+    assert_eq!(ended.text(), "one one one two ", "{}", ended.stderr);
+
+    // A search for settings in the parent directories goes on only after this error.
+    let ended = run(Runtime::Apex, home, &filter, &["../plugins/show.toml"]);
+    assert!(ended.stderr.contains("No such file"), "{}", ended.stderr);
 }

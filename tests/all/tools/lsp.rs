@@ -1,6 +1,7 @@
 //! The `lsp` tool, with real language servers and with a scripted one.
 
 mod agents;
+mod catalogue;
 mod edits;
 mod faults;
 mod ignored;

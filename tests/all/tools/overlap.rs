@@ -8,7 +8,7 @@ use crate::e2e::timeline::sh;
 const WANTS: &str = "{ cap = 'shard.follow', scope = 'buffer:*' }, \
     { cap = 'history.read', scope = 'open-project' }, \
     { cap = 'history.write', scope = 'open-project' }";
-const IMPORT: &str = "const timeline = await import('apex:tool/timeline@1.5.0');";
+const IMPORT: &str = "const timeline = await import('apex:tool/timeline@1.6.0');";
 
 /// Runs some work as an operation of a tool, and returns its id.
 fn operation(tool: &Probe<'_>, summary: &str, work: impl FnOnce()) -> String {

@@ -3,6 +3,9 @@
 mod causes;
 mod comparisons;
 mod history;
+mod long_commands;
+mod node_fs;
+mod packages;
 mod passwords;
 mod safety;
 mod sleep;
@@ -195,13 +198,13 @@ fn errors_name_the_line_of_the_script() {
 fn endless_loops_and_exhausted_memory_are_contained() {
     let author = with_real(Deadline::ToolCall, || Author::new(""));
     let body = "const fill = () => { for (const all = []; ; ) all.push(new ArrayBuffer(1e6)); };
-        apex.command('Loop', '', function spin() { for (;;) Math.abs(1); });
+        apex.command('Loop', '', () => { setTimeout(function spin() { for (;;) Math.abs(1); }); });
         apex.command('Fill', '', fill);
         apex.command('Leak', '', () => { for (;;) apex.all = [apex.all, new ArrayBuffer(1e3)]; });";
     author.write_with("", "memory-mib = 16, call-ms = 1000", body);
     author.start("Loop");
     assert_has(&author.exec("Fill").unwrap_err(), &["out of memory"]);
-    author.exec("Loop").unwrap_err();
+    author.exec("Loop").unwrap();
     assert_has(
         &author.wait_log("still running"),
         &["spin", &author.place(7)],

@@ -376,7 +376,7 @@ fn a_tool_neither_destroys_a_secret_nor_gives_it_an_ordinary_name() {
     let attempt = |call: &str| {
         probe.eval(&format!(
             "const at = (name) => {root:?} + '/' + name;
-            const files = await import('apex:tool/files@1.5.0');
+            const files = await import('apex:tool/files@1.6.0');
             try {{ await {call}; return 'done'; }} catch (error) {{ return error.message; }}"
         ))
     };

@@ -1,4 +1,4 @@
-//! Installed components that were built for an interface before 1.5.
+//! Installed components that were built for an earlier interface.
 
 use std::fs;
 
@@ -9,12 +9,12 @@ use super::hostile_services::workspace;
 use super::workspace::Workspace;
 use super::{note, state};
 
-/// Returns a test tool as if it had been built for interface 1.4.
-fn for_interface_1_4(tool: &str) -> Vec<u8> {
+/// Returns a test tool as if it had been built for the interface with this minor version.
+fn for_interface(tool: &str, minor: u8) -> Vec<u8> {
     let mut bytes = built(tool, "wasm");
     for index in 0..bytes.len() {
-        if bytes[index..].starts_with(b"@1.5.0") {
-            bytes[index + 3] = b'4';
+        if bytes[index..].starts_with(b"@1.6.0") {
+            bytes[index + 3] = b'0' + minor;
         }
     }
     bytes
@@ -37,7 +37,7 @@ pub(crate) fn wait_refused(home: &Home, tool: &str) {
 fn one_that_follows_no_events_runs() {
     let w = Workspace::with_tool(false, "Try", |home| {
         home.install("ordinary");
-        replace(home, "ordinary", &for_interface_1_4("ordinary"));
+        replace(home, "ordinary", &for_interface("ordinary", 4));
     });
     assert_eq!(w.ok("Try count default").trim(), "1 b count");
 }
@@ -48,10 +48,22 @@ fn a_follower_is_refused_and_has_its_data_once_it_is_built_again() {
     w.check(&[("services,store,-,word,kept", "ok")]);
     w.home.ok(&["tool", "revoke", "caller"]);
 
-    replace(&w.home, "caller", &for_interface_1_4("caller"));
+    replace(&w.home, "caller", &for_interface("caller", 4));
     wait_refused(&w.home, "caller");
 
     replace(&w.home, "caller", &built("caller", "wasm"));
     w.home.wait_tool("caller", |tool| state(tool) == "running");
     w.check(&[("services,load,-,word", "kept")]);
+}
+
+#[test]
+fn a_follower_for_interface_1_5_runs() {
+    let w = workspace(&[]);
+    w.home.ok(&["tool", "revoke", "caller"]);
+    replace(&w.home, "caller", &for_interface("caller", 5));
+    w.home.wait_tool("caller", |tool| state(tool) == "running");
+    w.check(&[
+        ("services,store,-,word,kept", "ok"),
+        ("services,load,-,word", "kept"),
+    ]);
 }

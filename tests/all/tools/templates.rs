@@ -5,7 +5,9 @@
 //! more of its SDK.
 
 use std::fs;
+use std::io::{BufRead as _, BufReader};
 use std::path::{Path, PathBuf};
+use std::process::Stdio;
 
 use apex_tests::harness::home::program;
 use apex_tests::harness::{Ended, Home, is_left_to_long};
@@ -141,6 +143,42 @@ fn the_python_sdk_survives_exceptions_and_imports_late() {
     let mut python = std::process::Command::new("python3");
     let ended = Ended::new(python.arg("-B").arg(tests).output().unwrap());
     assert_eq!(ended.code, Some(0), "{}", ended.stderr);
+}
+
+#[test]
+fn pythons_http_clients_reach_the_granted_servers_and_no_others() {
+    if is_left_to_long("languages") {
+        return;
+    }
+    let project = Project::new("python");
+    let home = &project.home;
+
+    // The servers exit with their input, so also if this test fails.
+    let script = home.file("servers.py", fixture("servers.py").as_bytes());
+    let mut python = home.program("python3".as_ref(), &[script]);
+    let python = python.stdin(Stdio::piped()).stderr(Stdio::null());
+    let mut servers = python.spawn().unwrap();
+    let mut lines = BufReader::new(servers.stdout.take().unwrap()).lines();
+    let ports = lines.next().unwrap().unwrap();
+
+    let (granted, _forbidden) = ports.rsplit_once(' ').unwrap();
+    let want = |port| format!("{{ cap = 'net.connect', scope = '127.0.0.1:{port}' }}");
+    let manifest = format!(
+        "id = 'a.b'\nversion = '1'\nsummary = 's'\nwant = [{}]\n\
+         limits = {{ memory-mib = 256, call-ms = 10000 }}",
+        Vec::from_iter(granted.split(' ').map(want)).join(", ")
+    );
+    let packages = "httpx==0.29.0\nrequests==2.34.2\n";
+    fs::write(project.directory.join("probe.toml"), manifest).unwrap();
+    fs::write(project.directory.join("requirements.txt"), packages).unwrap();
+    project.build("src/tool.py", &fixture("libraries.py"));
+
+    project.run(&format!(
+        "allow net.connect\nenv SSL_CERT_FILE={}\nfile a.txt text\ntimeout 120\nopen a.txt\n\
+         run Libraries {ports}\nexpect log contains checked all\n",
+        home.files().join("cert").display()
+    ));
+    assert!(servers.wait().unwrap().success());
 }
 
 #[test]

@@ -403,7 +403,7 @@ fn finishing_a_tools_edits_names_the_file_whose_lines_were_not_stored() {
 
     let wants = "{ cap = 'dir.write', scope = 'trusted-project' }";
     Probe::start(&home, "Probe", wants).eval(&format!(
-        "const files = await import('apex:tool/files@1.5.0');
+        "const files = await import('apex:tool/files@1.6.0');
         const edits = [{{ line: 0n, before: 'old', after: 'new' }}];
         setTimeout(() => {{
           for (let n = 1000; n < 3500; n++) files.editLines({:?} + '/' + n, edits);

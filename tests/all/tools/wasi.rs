@@ -1,6 +1,7 @@
 //! Code that was written for WASI, and not for apex.
 
 mod asking;
+mod concurrent;
 mod engine;
 mod network;
 mod ordinary;

@@ -1,9 +1,9 @@
 // Logs the events of events.wit, like tests/guests/listener.
 import apex from "apex";
-import * as answers from "apex:tool/answers@1.5.0";
-import * as desk from "apex:tool/desk@1.5.0";
-import * as diagnostics from "apex:tool/diagnostics@1.5.0";
-import * as project from "apex:tool/project@1.5.0";
+import * as answers from "apex:tool/answers@1.6.0";
+import * as desk from "apex:tool/desk@1.6.0";
+import * as diagnostics from "apex:tool/diagnostics@1.6.0";
+import * as project from "apex:tool/project@1.6.0";
 
 const log = (...words) => desk.log(2, words.join(" "));
 

@@ -1,6 +1,6 @@
 // Replaces the template's tool.ts, to try the SDK on the engine of componentize-qjs.
 import apex from 'apex';
-import * as session from 'apex:tool/session@1.5.0';
+import * as session from 'apex:tool/session@1.6.0';
 
 apex.command('Shout', '', async ({ buffer }) => {
   const options = { input: buffer.read(), directory: buffer.directory };

@@ -2,10 +2,12 @@
 
 import contextlib
 import importlib
+import importlib.metadata
 import importlib.resources
 import io
 import pkgutil
 import re
+import socket
 import sys
 import tempfile
 import unittest
@@ -96,6 +98,7 @@ sys.path.insert(0, str(SDK))
 tool: Any = sys.modules.setdefault("tool", ModuleType("tool"))
 exec(compile(TOOL, "/0/tool.py", "exec"), vars(tool))
 exports = importlib.import_module("apex_exports")
+exchange = importlib.import_module("apex._http.exchange")
 desk = tool.apex.desk
 tool.apex.session.batch_continues.return_value = False
 tool.apex.session.windows.return_value = []
@@ -294,14 +297,24 @@ class Values(unittest.TestCase):
 
 
 class Library(unittest.TestCase):
+    def install(self, files: dict[str, str]) -> str:
+        """Stores the files as a build does its packages, and then moves them away."""
+        root = f"{self.enterContext(tempfile.TemporaryDirectory())}/packages"
+        for name, text in files.items():
+            Path(root, name).parent.mkdir(parents=True, exist_ok=True)
+            Path(root, name).write_text(text)
+
+        sys.path.append(root)
+        exports.store(root, with_data=True)
+        importlib.import_module(next(iter(files)).partition("/")[0])
+        exports.import_from_memory()
+        Path(root).rename(f"{root}.gone")
+        return root
+
     def test_modules_and_data_outlive_their_files(self) -> None:
-        with tempfile.TemporaryDirectory() as root:
-            for name in ["early/__init__.py", "early/late.py", "early/data.txt", "spaced/late.py"]:
-                Path(root, name).parent.mkdir(exist_ok=True)
-                Path(root, name).write_text(f"NAME = {name!r}")
-            sys.path.append(root)
-            early = importlib.import_module("early")
-            exports.embed(root, with_data=True)
+        names = ["early/__init__.py", "early/late.py", "early/data.txt", "spaced/late.py"]
+        self.install({name: f"NAME = {name!r}" for name in names})
+        early = sys.modules["early"]
 
         self.assertEqual(importlib.import_module("early.late").NAME, "early/late.py")
         self.assertEqual(importlib.import_module("spaced.late").NAME, "spaced/late.py")
@@ -310,6 +323,72 @@ class Library(unittest.TestCase):
 
         data = importlib.resources.files(early) / "data.txt"
         self.assertEqual(data.read_text(), "NAME = 'early/data.txt'")
+
+    def test_the_ordinary_file_functions_see_a_package(self) -> None:
+        metadata = "Name: plain\nVersion: 1.2"
+        root = self.install({"plain/a.txt": "é\n", "plain-1.2.dist-info/METADATA": metadata})
+        path = Path(root, "plain/a.txt")
+
+        with open(f"{root}/plain/../plain/a.txt", encoding="latin-1") as file:
+            self.assertEqual(list(file), ["Ã©\n"])
+        self.assertEqual(path.stat().st_size, 3)
+        self.assertEqual(list(Path(root).rglob("*.txt")), [path])
+        self.assertEqual(importlib.metadata.version("plain"), "1.2")
+        self.assertRaisesRegex(OSError, "Read-only", path.write_text, "")
+        self.assertRaises(FileNotFoundError, path.with_name("b.txt").read_text)
+
+    def test_a_module_of_machine_code_is_explained(self) -> None:
+        record = "fast/core.cpython-315-x86_64-linux-gnu.so,,"
+        self.install({"fast/__init__.py": "", "fast_py-1.dist-info/RECORD": record})
+
+        for name, count in [("fast.core", 1), ("fast.cor", 0)]:
+            error = ModuleNotFoundError(name=name)
+            exports.note_native_code(error)
+            notes = "".join(getattr(error, "__notes__", []))
+            self.assertEqual(notes.count("fast_py needs machine code"), count)
+
+    def test_the_build_leaves_no_socket_or_file_open(self) -> None:
+        with tempfile.TemporaryFile() as file, exports.building():
+            self.assertRaisesRegex(OSError, "during the build", socket.socket)
+            self.assertRaisesRegex(OSError, "during the build", exchange.send, None, None, None)
+            kept = open(file.fileno(), closefd=False)  # noqa: SIM115
+        self.assertTrue(kept.closed)
+        socket.socket().close()
+
+
+class Clients(unittest.TestCase):
+    """`libraries.py` tries them with a real apex."""
+
+    def setUp(self) -> None:
+        self.send = self.enterContext(patch.object(exchange, "send"))
+        self.send.return_value = exchange.Response(201, [("a", b"b")], io.BytesIO(b"made"))
+        self.urllib = importlib.import_module("urllib.request")
+        self.opener = self.urllib.build_opener(self.urllib.ProxyHandler({}))
+
+    def test_a_request_goes_to_apex_and_its_response_comes_back(self) -> None:
+        with self.opener.open("https://a.test/b?c", iter([b"1\r\n", b"2"]), timeout=5) as response:
+            self.assertEqual((response.status, response.headers["A"]), (201, "b"))
+            self.assertEqual(response.read(), b"made")
+
+        sent, *timeouts = self.send.call_args.args
+        self.assertEqual((sent.method, sent.is_tls, sent.authority), ("POST", True, "a.test"))
+        self.assertEqual((sent.target, sent.body, timeouts), ("/b?c", b"1\r\n2", [5, 5]))
+        self.assertEqual([name for name, _ in sent.own_headers() if "Transfer" in name], [])
+
+    def test_a_refusal_is_the_error_that_urllib_promises(self) -> None:
+        self.send.side_effect = PermissionError("refused")
+        self.assertRaisesRegex(self.urllib.URLError, "refused", self.opener.open, "http://a.test")
+
+    def test_an_option_that_apex_cannot_honour_is_refused(self) -> None:
+        ssl = importlib.import_module("ssl")
+        self.assertRaisesRegex(ssl.SSLError, "trust", ssl.create_default_context, cafile="own.pem")
+        self.assertRaisesRegex(ssl.SSLError, "client", ssl.SSLContext().load_cert_chain, "me.pem")
+        self.assertRaisesRegex(ssl.SSLError, "only for HTTP", ssl.SSLContext().wrap_socket, Mock())
+
+        request = self.urllib.Request("https://a.test")
+        request.set_proxy("proxy.test:80", "http")
+        self.assertRaisesRegex(OSError, "choose a proxy", self.opener.open, request)
+        self.send.assert_not_called()
 
 
 unittest.main()

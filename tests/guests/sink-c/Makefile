@@ -13,7 +13,7 @@ BINDINGS := build/sink.c build/sink.h build/sink_component_type.o
 
 # What the tool uses of apex is `session_read` in C, not `apex_tool_session_read`.
 USED = types $(shell sed -n 's,.*apex:tool/\(.*\)@.*,\1,p' sink.wit)
-SHORT_NAMES = $(foreach name,$(USED),--rename apex:tool/$(name)@1.5.0=$(name))
+SHORT_NAMES = $(foreach name,$(USED),--rename apex:tool/$(name)@1.6.0=$(name))
 
 # The linker that makes components comes with Rust, and finds `wasm-ld` on the path: some clang give
 # it the option for that, and it takes only one.

@@ -85,6 +85,7 @@ impl Host {
             filters_dir: dir.join("filters"),
             starts_dir: dir.join("starting"),
             data_dir: dir.join("data/tool"),
+            packages_dir: dir.join("data/packages"),
             restart_wait_ms: RESTART_WAIT_MS,
         });
         let (link, inputs) = SessionLink::detached();

@@ -24,8 +24,8 @@ mod generated {
         inline: "
             package apex:bench;
             world lift {
-                import apex:tool/desk@1.5.0;
-                export apex:tool/follower@1.5.0;
+                import apex:tool/desk@1.6.0;
+                export apex:tool/follower@1.6.0;
             }
         ",
         world: "apex:bench/lift",
@@ -86,7 +86,7 @@ fn answers(component: &Component) -> wasmtime::Result<Linker<Data>> {
     let mut linker = data::linker(component.engine())?;
     linker.allow_shadowing(true);
     refuse(&mut linker, component)?;
-    linker.instance("apex:tool/desk@1.5.0")?.func_wrap(
+    linker.instance("apex:tool/desk@1.6.0")?.func_wrap(
         "setting",
         |mut store: wasmtime::StoreContextMut<'_, Data>, _: (String,)| {
             store.data_mut().own_mut::<Around>().settings += 1;

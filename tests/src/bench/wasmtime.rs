@@ -1,5 +1,7 @@
 //! Stock wasmtime, the peer for filters. `cargo xtask bench` installs it.
 
+use std::fs::File;
+use std::io::Read as _;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
@@ -17,12 +19,18 @@ pub enum Runtime {
 }
 
 impl Runtime {
-    /// Returns a command that runs a module in the user's files.
+    /// Returns a command that runs a module or component in the user's files.
     #[must_use]
     pub fn command(self, home: &Home, module: &Path, arguments: &[&str]) -> Command {
         let installed = running::directory("wasmtime");
         let mut command = match self {
             Self::Apex => home.program(&program("apexd"), &["filter", "--"]),
+            // The library on PyPI is optimized, which large modules need, but it lacks WASI 0.3.
+            Self::Stock if is_component(module) => {
+                let command = running::directory("wasmtime-cli").join("bin/wasmtime");
+                // The test program imports HTTP, although no comparison sends a request.
+                home.program(&command, &["run", "-S", "http", "--dir", "."])
+            }
             Self::Stock => {
                 let script = include_str!("wasmtime/run.py");
                 home.program(&installed.join("bin/python"), &["-c", script])
@@ -31,9 +39,17 @@ impl Runtime {
 
         // A large module takes minutes to compile, and would evict the tools from the tests' cache.
         command.env("XDG_CACHE_HOME", installed.join("cache"));
+        // The command would print its own stack after the cause of a crash.
+        command.env("RUST_BACKTRACE", "0");
         command.arg(module).args(arguments);
         command
     }
+}
+
+fn is_component(file: &Path) -> bool {
+    let mut header = [0; 8];
+    let read = File::open(file).and_then(|mut file| file.read_exact(&mut header));
+    read.is_ok() && header.ends_with(&[1, 0])
 }
 
 /// Returns the path of a file in `tests/data/wasi-programs`.

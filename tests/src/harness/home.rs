@@ -7,6 +7,7 @@ use std::os::fd::OwnedFd;
 use std::os::unix::fs::{DirBuilderExt, symlink};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Output, Stdio};
+use std::sync::LazyLock;
 use std::sync::Once;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
@@ -16,6 +17,15 @@ use apex_core::timeouts::{self, Timeouts};
 use super::artifacts::extensions;
 pub use super::artifacts::{built, program, target, toolchains};
 use super::{cache, deadlines, observations};
+
+const OFFERED_PACKAGES: &str = "data/apex/packages/.offered";
+/// The packages of the built-in catalogue, one in each line.
+static PACKAGE_NAMES: LazyLock<String> = LazyLock::new(|| {
+    let catalogue = Path::new(env!("CARGO_MANIFEST_DIR")).join("../plugins/catalogue");
+    let files = fs::read_dir(catalogue).into_iter().flatten().flatten();
+    let name = |file: fs::DirEntry| Some(file.path().file_stem()?.to_str()?.to_owned() + "\n");
+    files.filter_map(name).collect()
+});
 
 /// The directory of a user's mock programs.
 const PROGRAMS: &str = "mocks";
@@ -81,6 +91,12 @@ impl Home {
         ] {
             builder.create(path.join(name)).unwrap();
         }
+        // The offer of a package would cover the status row at an unforeseeable moment.
+        builder
+            .create(path.join(OFFERED_PACKAGES).parent().unwrap())
+            .unwrap();
+        fs::write(path.join(OFFERED_PACKAGES), &*PACKAGE_NAMES).unwrap();
+
         // Some tests rerun themselves as a user who cannot write to the target directory.
         if rustix::process::geteuid().as_raw() != super::ordinary::NOBODY {
             symlink(cache::directory(), path.join(COMPONENT_CACHE)).unwrap();
@@ -97,6 +113,11 @@ impl Home {
         let home = Self::new();
         fs::remove_file(home.path.join(COMPONENT_CACHE)).unwrap();
         home
+    }
+
+    /// Makes this a user to whom apex has not offered any package yet.
+    pub fn expect_offers(&self) {
+        fs::remove_file(self.path.join(OFFERED_PACKAGES)).unwrap();
     }
 
     /// The directory that everything of this user is in.

@@ -24,7 +24,7 @@ jdtls.settings.import.gradle.enabled = false
 jdtls.settings.import.maven.offline.enabled = true
 ";
 /// The same for the servers that read such choices from their environment.
-const OFFLINE_VARIABLES: [(&str, &str); 9] = [
+pub const OFFLINE_VARIABLES: [(&str, &str); 9] = [
     ("CARGO_NET_OFFLINE", "true"),
     ("CHECKPOINT_DISABLE", "1"),
     ("DASH__SUPPRESS_ANALYTICS", "true"),
@@ -62,7 +62,9 @@ pub fn environment_with(extra: &[&str]) -> Vec<(&'static str, OsString)> {
     variables
 }
 
-pub(super) fn rustup_home() -> OsString {
+/// Returns the directory of the real user's Rust toolchains.
+#[must_use]
+pub fn rustup_home() -> OsString {
     let rustup = env::var_os("RUSTUP_HOME");
     rustup.unwrap_or_else(|| env::home_dir().unwrap().join(".rustup").into())
 }

@@ -317,8 +317,14 @@ impl Asker {
             return Err(CliError::Unexpected(what));
         };
         for (session, label) in registry.sessions() {
-            let label = label.to_owned();
-            tell(&RegistryOp::SessionNew { session, label }, "")?;
+            let new = RegistryOp::SessionNew {
+                session,
+                label: label.into(),
+            };
+            tell(&new, "")?;
+            if registry.is_assigned(session) {
+                tell(&RegistryOp::SessionAssigned(session), label)?;
+            }
         }
         loop {
             let Answer::Registered(entry) = self.answer(request).await? else {
@@ -327,6 +333,7 @@ impl Asker {
             let old = match &entry.op {
                 RegistryOp::SessionNew { session, .. }
                 | RegistryOp::SessionRename { session, .. }
+                | RegistryOp::SessionAssigned(session)
                 | RegistryOp::SessionDel(session) => registry.label(*session).unwrap_or_default(),
             };
             tell(&entry.op, old)?;

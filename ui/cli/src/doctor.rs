@@ -1,12 +1,8 @@
 //! `apex doctor`: checks the installation and its environment, and names a fix for each problem.
 
 mod daemon;
-mod formatters;
-mod handshake;
-mod programs;
 mod report;
-mod running;
-mod servers;
+mod roles;
 mod settings;
 mod terminal;
 mod tools;
@@ -33,23 +29,26 @@ pub(super) async fn run(context: &Context, output: &mut Output) -> Result<(), Cl
     let mut report = Report::default();
     report.add("terminal", terminal::check());
     report.add("clipboard", [terminal::check_clipboard().await]);
-    match daemon::Daemon::query(context).await {
+
+    let daemon = daemon::Daemon::query(context).await;
+    match &daemon {
         Ok(daemon) => {
             report.add("daemon", [daemon.check()]);
             report.add("journals", daemon.check_journals());
             report.add("tools", tools::check(&daemon.tools));
         }
         Err(error) => {
-            report.add("daemon", [daemon::unreachable(&error)]);
+            report.add("daemon", [daemon::unreachable(error)]);
             report.add("tools", [tools::unknown()]);
         }
     }
-    let programs = programs::Programs::new(&context.directory);
-    report.add("settings", settings::check(&programs));
-    report.add("formatters", formatters::check(&programs));
-    report.add("runners", running::check_runners(&programs).await);
-    report.add("debuggers", running::check_adapters(&programs).await);
-    report.add("servers", servers::check(programs).await);
+
+    report.add("settings", settings::check(&context.directory).await);
+    match &daemon {
+        Ok(daemon) => roles::check(&context.directory, &daemon.tools, &mut report).await,
+        Err(_) => roles::skip(&mut report, &tools::unknown()),
+    }
+
     output.text(&report.text())?;
     output.flush()?;
     match report.error_count() {

@@ -1,12 +1,14 @@
 //! `apex language`: builds, installs, lists and removes language packages.
 //!
-//! A package is an ordinary tool whose manifest names a language, so `apex tool` does the
-//! installing, publishing and locking.
+//! These are ordinary packages that have only a grammar, so `apex tool` does the installing,
+//! publishing and locking.
 
 mod build;
+mod published;
 mod recipe;
 mod sample;
 
+use std::collections::BTreeMap;
 use std::ffi::{OsStr, OsString};
 use std::path::Path;
 
@@ -16,11 +18,12 @@ use apex_replica::settings::language;
 use serde::{Deserialize, Serialize};
 
 use self::build::Workshop;
+use self::published::Published;
 use self::recipe::{Recipe, canonical};
 use crate::ask::Context;
 use crate::error::CliError;
 use crate::output::{Output, table};
-use crate::tool::{self, apexd, share};
+use crate::tool::{self, apexd, installation, share};
 
 pub(super) const NAME: &str = "language";
 
@@ -33,16 +36,16 @@ pub(super) struct Arguments {
 
 #[derive(Debug, clap::Subcommand)]
 enum Action {
-    /// Builds or downloads languages and installs them. Open files use them at once.
+    /// Downloads or builds grammars and installs them. Open files use them at once.
     ///
-    /// Building needs Rust and clang, but no checkout.
+    /// Only a grammar that its authors do not publish as WebAssembly needs Rust and clang.
     Add {
         /// A name from `apex language ls`, a recipe (FILE.toml), a built package (FILE.wasm), or
         /// one published package (`oci://...` or `https://...`).
         #[arg(required = true, value_name = "LANGUAGE")]
         languages: Vec<OsString>,
     },
-    /// Lists the installed languages, and those that have a recipe.
+    /// Lists the installed languages, and those whose grammar apex can add.
     #[command(alias = "list")]
     Ls {
         /// Prints JSON.
@@ -69,6 +72,7 @@ struct Entry {
 
 /// An argument of `add`.
 enum Source {
+    Published(Published),
     Recipe(Box<Recipe>),
     /// The absolute path of a component.
     Package(String),
@@ -97,6 +101,19 @@ async fn add(context: &Context, words: &[OsString], output: &mut Output) -> Resu
     let sources = words.iter().map(|word| source(context, word));
     for source in sources.collect::<Result<Vec<_>, _>>()? {
         match source {
+            Source::Published(grammar) => {
+                let failed =
+                    |why| CliError::Tool(format!("cannot add {}: {why}", grammar.language));
+                let workshop = Workshop::open().map_err(failed)?;
+                let manifest = workshop.write_manifest(&grammar.language, &grammar.manifest);
+                install(
+                    context,
+                    &grammar.language,
+                    &manifest.map_err(failed)?,
+                    output,
+                )
+                .await?;
+            }
             Source::Recipe(recipe) => build_and_install(context, &recipe, output).await?,
             Source::Package(path) => {
                 let lines = tool::request(context, ToolOrder::Install(path)).await?;
@@ -118,6 +135,9 @@ fn source(context: &Context, word: &OsStr) -> Result<Source, CliError> {
         Recipe::read(Path::new(&tool::place(context, word)?)).map_err(CliError::Tool)?
     } else {
         let name = canonical(&word.to_string_lossy());
+        if let Some(grammar) = Published::all().find(|it| it.language == name) {
+            return Ok(Source::Published(grammar));
+        }
         let recipe = Recipe::bundled().find(|recipe| recipe.language == name);
         recipe.ok_or_else(|| {
             not_found(format!(
@@ -129,21 +149,32 @@ fn source(context: &Context, word: &OsStr) -> Result<Source, CliError> {
     Ok(Source::Recipe(Box::new(recipe)))
 }
 
-/// The user has chosen the grammar, and apex its permissions, so it is granted without a question.
 async fn build_and_install(
     context: &Context,
     recipe: &Recipe,
     output: &mut Output,
 ) -> Result<(), CliError> {
-    let (name, tool) = (&recipe.language, recipe.tool());
+    let name = &recipe.language;
     let failed = |why: String| CliError::Tool(format!("cannot add {name}: {why}"));
     output.line(format_args!("building {}", recipe.summary()))?;
     output.flush()?;
     let workshop = Workshop::open().map_err(failed)?;
     let package = workshop.build(recipe).await.map_err(failed)?;
     recipe.sample.check(&package).await.map_err(failed)?;
-    tool::request(context, ToolOrder::Install(name_of(&package))).await?;
+    install(context, name, &package, output).await
+}
+
+/// The user has chosen the grammar, and apex its permissions, so it is granted without a question.
+async fn install(
+    context: &Context,
+    name: &str,
+    manifest: &Path,
+    output: &mut Output,
+) -> Result<(), CliError> {
+    let tool = recipe::tool(name);
+    tool::request(context, ToolOrder::Install(name_of(manifest))).await?;
     tool::request(context, ToolOrder::Grant(tool.clone())).await?;
+    installation::follow(context, &tool, output).await?;
     output.line(format_args!("added {name} as the tool {tool}"))?;
     if language::named(name).is_none() {
         output.line(format_args!(
@@ -156,11 +187,13 @@ async fn build_and_install(
 
 async fn list(json: bool, output: &mut Output) -> Result<(), CliError> {
     let mut entries = installed().await?;
-    for recipe in Recipe::bundled() {
-        if entries.iter().all(|it| it.language != recipe.language) {
+    let recipes = Recipe::bundled().map(|it| (it.language.clone(), it.summary()));
+    let published = Published::all().map(|it| (it.language, it.summary));
+    for (language, summary) in BTreeMap::from_iter(recipes.chain(published)) {
+        if entries.iter().all(|it| it.language != language) {
             entries.push(Entry {
-                summary: recipe.summary(),
-                language: recipe.language,
+                summary,
+                language,
                 tool: None,
                 path: None,
                 is_granted: false,

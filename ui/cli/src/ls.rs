@@ -41,7 +41,9 @@ pub(super) async fn run(
     if arguments.follow {
         return asker
             .follow_registry(|op, old| {
-                let change = ChangeJson::new(op, old);
+                let Some(change) = ChangeJson::new(op, old) else {
+                    return Ok(());
+                };
                 if arguments.json {
                     output.json_line(&change)?;
                 } else {
@@ -87,21 +89,22 @@ struct ChangeJson<'a> {
 }
 
 impl<'a> ChangeJson<'a> {
-    fn new(op: &'a RegistryOp, old: &'a str) -> Self {
+    fn new(op: &'a RegistryOp, old: &'a str) -> Option<Self> {
         let (event, session, label, old_label) = match op {
             RegistryOp::SessionNew { session, label } => ("new", session, label.as_str(), None),
             RegistryOp::SessionRename { session, label } => {
                 ("renamed", session, label.as_str(), Some(old))
             }
             RegistryOp::SessionDel(session) => ("ended", session, old, None),
+            RegistryOp::SessionAssigned(_) => return None,
         };
         let id = session.to_string();
-        Self {
+        Some(Self {
             event,
             id,
             label,
             old_label,
-        }
+        })
     }
 }
 

@@ -30,7 +30,7 @@ use apex_ui_model::{FileArgument, Opening};
 pub(super) use self::handover::Handover;
 use crate::ask::{Asker, Context, Missing};
 use crate::error::CliError;
-use crate::output::Output;
+use crate::output::{Output, complain};
 use crate::place::{Place, absolute};
 
 /// How the files on the command line are treated.
@@ -172,7 +172,15 @@ pub(super) async fn run(
             ..template.clone()
         };
         let prepared = prepare_switch(&mut context, request, &directory).await;
-        start = prepared.map_err(|error| failed_switch(&context, &error, loss))?;
+        start = match prepared {
+            Ok(start) => start,
+            Err(error) => {
+                // Anything that is printed before the terminal is restored disappears with it.
+                drop(screen);
+                complain(&failed_switch(&context, loss));
+                return Err(error);
+            }
+        };
     };
 
     drop(screen);
@@ -199,10 +207,11 @@ async fn prepare_switch(
     prepare(context, request).await
 }
 
-fn failed_switch(context: &Context, error: &CliError, loss: Option<String>) -> CliError {
-    let cause = format!("cannot switch to the session {}: {error}", context.session);
-    let lines = Vec::from_iter([cause].into_iter().chain(loss));
-    CliError::Screen(UiError::Lost(lines.join("\n")))
+/// Returns the lines that precede the cause of a failed switch.
+fn failed_switch(context: &Context, loss: Option<String>) -> String {
+    let failure = format!("cannot switch to the session {}", context.session);
+    let lines = [failure].into_iter().chain(loss);
+    lines.map(|line| format!("apex: {line}\n")).collect()
 }
 
 /// Returns whether a local argument says more about the project than the working directory does.

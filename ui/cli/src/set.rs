@@ -3,9 +3,12 @@
 use apex_client::client::themes;
 use apex_config::settings;
 use apex_replica::model::entry::MetaOp;
+use apex_replica::model::packaged::Packaged;
+use apex_replica::model::records::PACKAGED;
 
 use crate::ask::Context;
 use crate::error::CliError;
+use crate::follow::Following;
 use crate::join::Joined;
 use crate::output::complain;
 
@@ -41,14 +44,33 @@ pub(super) async fn run(context: &Context, arguments: &Arguments) -> Result<(), 
         value: arguments.value.clone(),
     };
     joined.request("the setting", op).await?;
-    if let Some(value) = &arguments.value
-        && let Some(warning) = settings::warning(&arguments.key)
-            .or_else(|| settings::value_warning(&arguments.key, value))
-            .or_else(|| themes::warning(&arguments.key, value))
-    {
+    joined.leave().await?;
+
+    let (key, Some(value)) = (&arguments.key, &arguments.value) else {
+        return Ok(());
+    };
+    let packaged = match key.as_str() {
+        settings::THEME => packaged_themes(context).await?,
+        _ => Vec::new(),
+    };
+    let warning = settings::warning(key)
+        .or_else(|| settings::value_warning(key, value))
+        .or_else(|| themes::warning(key, value, &packaged));
+    if let Some(warning) = warning {
         warn(&warning);
     }
-    joined.leave().await
+    Ok(())
+}
+
+/// Returns the name and the text of each theme that the session has from a package.
+async fn packaged_themes(context: &Context) -> Result<Vec<(String, String)>, CliError> {
+    let session = Following::join_existing(context, "set").await?;
+    let all = PACKAGED.members(session.node().state().meta());
+    let themes = all.filter_map(|(what, text)| match what {
+        Packaged::Theme(name) => Some((name.to_owned(), text.to_owned())),
+        _ => None,
+    });
+    Ok(themes.collect())
 }
 
 fn warn(message: &str) {

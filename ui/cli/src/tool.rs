@@ -4,6 +4,7 @@ pub(super) mod apexd;
 mod bundled;
 mod checksums;
 mod dev;
+pub(super) mod installation;
 mod new;
 mod sdk;
 pub(super) mod share;
@@ -36,7 +37,7 @@ enum Order {
         /// The tool.
         name: String,
     },
-    /// Grants a tool the permissions that it requests.
+    /// Grants a tool the permissions that it requests, and waits until a package is installed.
     Grant(Grant),
     /// Denies the permissions that a tool requests and does not have yet.
     Deny {
@@ -50,7 +51,7 @@ enum Order {
         /// The tool.
         name: String,
     },
-    /// Restarts a tool, even one that has failed repeatedly.
+    /// Restarts a tool, even one that has failed repeatedly, and installs what a package lacks.
     Reload {
         /// The tool.
         name: String,
@@ -76,7 +77,7 @@ enum Order {
     ///
     /// For a one-file tool, this checks the header and the syntax without running it.
     Check {
-        /// A one-file tool, or a component with its manifest beside it.
+        /// A one-file tool, a package's manifest, or a component with its manifest beside it.
         file: PathBuf,
     },
     /// Tests a tool with scripts, or replays a recorded session to it.
@@ -88,8 +89,8 @@ enum Order {
     RunTest(test::Run),
     /// Installs a copy of a tool for this user, or builds and installs the bundled tools.
     Install {
-        /// A name from `apex tool search`, a component or script, the directory that contains it,
-        /// `oci://...` or `https://...`.
+        /// A name from `apex tool search`, a component, a script or a package's manifest, the
+        /// directory that contains it, `oci://...` or `https://...`.
         #[arg(required_unless_present_any = ["bundled", "example"])]
         place: Option<OsString>,
         /// Builds the bundled tools, which `cargo install` omits. Needs Rust but no checkout.
@@ -212,7 +213,18 @@ pub(super) async fn run(
         Order::Top { json } => return top::run(context, json, output).await,
         Order::Log { name } => return log(context, name, output).await,
     };
-    send(context, order, output).await
+
+    let installs = match &order {
+        ToolOrder::Grant(name) | ToolOrder::GrantNeeded(name) | ToolOrder::Reload(name) => {
+            Some(name.clone())
+        }
+        _ => None,
+    };
+    send(context, order, output).await?;
+    match installs {
+        Some(name) => installation::follow(context, &name, output).await,
+        None => Ok(()),
+    }
 }
 
 /// Grants whatever is at a path, and then reports a script that cannot load.

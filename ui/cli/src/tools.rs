@@ -77,7 +77,7 @@ impl<'a> ToolJson<'a> {
             state: info.state.name(),
             asleep: info.state == RunState::Asleep,
             note: &info.note,
-            roles: info.roles.iter().map(String::as_str).collect(),
+            roles: info.roles.iter().map(|role| &*role.description).collect(),
             restarts: info.restarts,
             calls: info.calls,
             entries: info.entries,
@@ -89,7 +89,8 @@ impl<'a> ToolJson<'a> {
 
 fn note(tool: &ToolInfo) -> String {
     let note = &tool.note;
-    match tool.roles.join(", ") {
+    let roles = Vec::from_iter(tool.roles.iter().map(|role| &*role.description));
+    match roles.join(", ") {
         roles if roles.is_empty() => note.into(),
         roles => format!("[{roles}] {note}"),
     }

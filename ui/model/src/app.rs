@@ -553,7 +553,11 @@ impl App {
 
     /// Returns why exiting is a failure: the user's work is unconfirmed, has failed or was aborted.
     pub(crate) fn exit_problem(&self) -> Option<String> {
-        let problem = self.owed().or_else(|| self.ws.own_error.clone());
+        let is_refused = !self.ws.session.is_attached();
+        let problem = match (self.ws.own_error.clone(), self.owed()) {
+            (Some(refusal), Some(loss)) if is_refused => Some(format!("{refusal}\n{loss}")),
+            (error, loss) => loss.or(error),
+        };
         problem.or_else(|| awaited::failure(&self.ws))
     }
 

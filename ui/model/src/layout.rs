@@ -5,6 +5,7 @@
 
 use apex_replica::ids::{ColumnId, ViewId, WindowId};
 
+pub(crate) mod buttons;
 pub(crate) mod differences;
 pub(crate) mod docks;
 pub(crate) mod folds;

@@ -41,13 +41,16 @@ pub struct Switch {
 }
 
 impl Switch {
-    /// Says what is lost if the session is not reached. The keys are only counted, because they may
-    /// be a password for a terminal there.
+    /// Says what is lost if the session is not reached.
     #[must_use]
     pub fn loss(&self) -> Option<String> {
-        let count = self.keys.len();
-        (count > 0).then(|| format!("the last {count} keys were not applied"))
+        unapplied_keys(self.keys.len())
     }
+}
+
+/// Reports keys that never reached a target. They are only counted, because they may be a password.
+pub(crate) fn unapplied_keys(count: usize) -> Option<String> {
+    (count > 0).then(|| format!("the last {count} keys were not applied"))
 }
 
 /// Input for a terminal that the daemon has not confirmed. Later releases must read its fields.

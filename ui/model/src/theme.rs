@@ -39,13 +39,13 @@ pub struct Surroundings {
     /// The colour behind the UI.
     pub background: Rgb,
     /// The user's theme files.
-    pub files: Files,
+    pub files: Files<'static>,
 }
 
 impl Surroundings {
     /// Describes a screen, and how to read theme files.
     #[must_use]
-    pub const fn new(depth: Depth, background: Rgb, files: Files) -> Self {
+    pub const fn new(depth: Depth, background: Rgb, files: Files<'static>) -> Self {
         Self {
             depth,
             background,

@@ -99,7 +99,7 @@ const PARTS: &[Part] = &[
             Work::Named(
                 INTEGRATION,
                 "tools::conform:: tools::json:: tools::markdown:: tools::templates:: \
-                 tools::todo:: the_entries_bench",
+                 tools::scripts::packages:: tools::todo:: the_entries_bench",
             ),
             Work::Job(|| Ok(guests::test_foreign()?)),
         ],
@@ -142,11 +142,20 @@ const PARTS: &[Part] = &[
         steps: &[Work::Named(INTEGRATION, "language_packages::")],
     },
     Part {
+        name: "catalogue",
+        prepare: || {
+            toolchain::require("npm python3 go cargo micromamba")?;
+            build_programs()
+        },
+        steps: &[Work::Named(INTEGRATION, "lsp::catalogue::")],
+    },
+    Part {
         name: "wasmtime",
         prepare: || {
             toolchain::of("running")
-                .words("wasmtime yowasp interpreters zig assemblyscript kotlin")
+                .words("wasmtime wasmtime-cli yowasp interpreters zig assemblyscript kotlin")
                 .run_quietly()?;
+            toolchain::of("go").arg("--compiler-only").run_quietly()?;
             build_programs()
         },
         steps: &[Work::Named(

@@ -11,10 +11,11 @@ pub(super) const PROSE: Places = &[
     "CONTRIBUTING.md",
     "README.md",
 ];
-/// `config` embeds the manifests of the tools with roles.
+/// Editing uses the lexer of the tools, and `config` embeds the manifests of the tools with roles.
 pub(super) const CORE: Places = &[
     "core",
     "config",
+    "plugins/lexer",
     "plugins/agent/agent.toml",
     "plugins/debug/debug.toml",
     "plugins/find/find.toml",

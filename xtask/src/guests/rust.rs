@@ -15,13 +15,16 @@ const SDK: &str = "plugins/sdks/rust";
 const FORMATTING: &str = "plugins/formatting";
 /// The library of the tools that run tests.
 const RUNNERS: &str = "plugins/runners";
-pub(crate) const LIBRARIES: [&str; 3] = [SDK, FORMATTING, RUNNERS];
+/// The library of the tools that find strings and comments. The core uses it too.
+const LEXER: &str = "plugins/lexer";
+pub(crate) const LIBRARIES: [&str; 4] = [SDK, FORMATTING, RUNNERS, LEXER];
 /// The shared sources of the tools in Rust.
 const RUST_SOURCES: &[&str] = &[
     "wit",
     SDK,
     FORMATTING,
     RUNNERS,
+    LEXER,
     "plugins/Cargo.toml",
     "plugins/Cargo.lock",
     "xtask/toolchains/rust.sh",

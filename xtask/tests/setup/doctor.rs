@@ -72,6 +72,9 @@ fn missing_optional_parts_are_warnings_with_fixes() {
     let _daemon = home.daemon_of(|daemon| {
         daemon.env("PATH", home.plugins());
     });
+    for tool in ["debug", "fmt", "lsp", "test"] {
+        home.add_tool(tool);
+    }
     let variables = [
         ("TERM", "dumb"),
         ("LC_ALL", "C"),
@@ -82,7 +85,7 @@ fn missing_optional_parts_are_warnings_with_fixes() {
         "fix: export LC_ALL=C.UTF-8",
         "fix: install the package wl-clipboard",
         "`apex tool grant tidy`",
-        "missing: agent, debug, find, fmt, git, lsp, syntax, task, test, tree, watch fix: unset",
+        "missing: agent, find, git, syntax, task, tree, watch fix: unset",
         "pytest is not installed fix: python3 -m pip install pytest",
         "warning debuggers debugpy is not installed fix:",
         "fix: rustup component add rustfmt",
@@ -95,7 +98,12 @@ fn missing_optional_parts_are_warnings_with_fixes() {
 #[test]
 fn a_missing_daemon_and_a_broken_tool_are_errors() {
     let home = Home::new();
-    let expected = ["error daemon", "APEXD", "tools not checked", "formatters"];
+    let expected = [
+        "error daemon",
+        "APEXD",
+        "tools not checked",
+        "formatters not checked",
+    ];
     check(&home, &[("APEXD", "missing")], 1, &expected);
     fs::write(home.plugins().join("broken.wasm"), "not a component").unwrap();
     home.wait_tool("broken", |tool| tool["state"] == "invalid");

@@ -87,7 +87,7 @@ fn bundled_files() -> Vec<String> {
     let tools = sources
         .iter()
         .filter_map(|path| path.strip_suffix("/Cargo.toml"));
-    let libraries = ["formatting", "runners", "sdk"];
+    let libraries = ["formatting", "lexer", "runners", "sdk"];
     let tools = tools.filter(|tool| !tool.contains('/') && !libraries.contains(tool));
     tools
         .flat_map(|tool| match tool {

@@ -26,6 +26,7 @@ pub(super) mod separate;
 pub(super) mod settings;
 pub(super) mod shell;
 pub(super) mod show;
+pub(super) mod tool_requests;
 pub(super) mod tools;
 pub(super) mod versions;
 pub(super) mod windows;

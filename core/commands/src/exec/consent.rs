@@ -15,12 +15,13 @@ use apex_replica::protocol::typed::Typed;
 use apex_replica::settings::claims;
 use apex_replica::text::name;
 
+use super::candidate::{AwaitedConsent, Candidate};
 use super::context::{Context, Purpose, Then};
 use super::effect::Effect;
 use super::env::Env;
 use super::error::{Error, Result};
 use super::kind::Risk;
-use super::question::{Candidate, Question};
+use super::question::{Question, Step};
 use super::table;
 
 /// Returns whether text that is executed in a view must pass [`check`].
@@ -33,9 +34,9 @@ pub(super) fn is_needed(env: &Env<'_>, view: ViewId) -> bool {
 
 /// Continues if the command is harmless or has been approved. Otherwise asks, and fails.
 pub(super) fn check(cx: &mut Context<'_>, candidate: Candidate, then: impl Then) -> Result {
-    if let Some(question) = cx.runtime.question.take()
-        && question.is_approved
-        && candidate.repeats(&question.candidate)
+    if let Some(asked) = cx.runtime.consent.take()
+        && asked.is_approved
+        && candidate.repeats(&asked.candidate)
     {
         return then(cx);
     }
@@ -63,11 +64,7 @@ pub(super) fn check(cx: &mut Context<'_>, candidate: Candidate, then: impl Then)
         if dangers.is_empty() {
             return then(cx);
         }
-        let question = Question {
-            candidate,
-            is_approved: false,
-        };
-        Err(ask(cx, question, &dangers.join(" and ")))
+        Err(ask(cx, candidate, &dangers.join(" and ")))
     };
     if !starts_program {
         return decide(cx, starts_program);
@@ -114,13 +111,17 @@ fn has_unsaved_at_stake(state: &State, view: ViewId, risks: &[Risk]) -> bool {
 }
 
 /// Shows the question, and returns the error that stands unless the answer is yes.
-fn ask(cx: &mut Context<'_>, question: Question, danger: &str) -> Error {
-    cx.emit(Effect::Confirm {
-        line: name::one_line(&question.candidate.line).into(),
-        danger: danger.into(),
-        invocation: question.candidate.invocation.clone(),
+fn ask(cx: &mut Context<'_>, candidate: Candidate, danger: &str) -> Error {
+    cx.emit(Effect::Ask(Question::yes_or_no(
+        "Run this text as a command?",
+        format!("{}\n\nIt can {danger}.", name::one_line(&candidate.line)),
+        Step::new("Run", candidate.invocation.clone()),
+    )));
+    cx.runtime.consent = Some(AwaitedConsent {
+        candidate,
+        is_approved: false,
     });
-    cx.runtime.question = Some(question);
+
     let title = &cx.task().title;
     Error::alert(format!("{title} was not run: it can {danger}"))
 }

@@ -26,6 +26,7 @@ use apex_replica::replica::undo::{self, Direction};
 use apex_replica::replica::{private, windows};
 use apex_replica::small_map::SmallMap;
 
+use super::candidate::AwaitedConsent;
 use super::effect::{Effect, Ticket, UiCommand};
 use super::env::{Driver, Env};
 use super::error::{Error, OFFLINE, Result, Severity};
@@ -34,7 +35,6 @@ use super::job::{Job, Value};
 use super::keyboard::Right;
 use super::kind::Kind;
 use super::output::Output;
-use super::question::Question;
 use super::resolution::Resolution;
 use super::restoration::{Restoration, UnopenedVersion};
 use super::save::Save;
@@ -198,7 +198,7 @@ pub(crate) struct Runtime {
     pub(super) warned_scripts: BTreeMap<BufferId, Version>,
     /// The saves that wait for a connection.
     pub(super) deferred_saves: Vec<Save>,
-    pub(super) question: Option<Question>,
+    pub(super) consent: Option<AwaitedConsent>,
     pub(super) walks: SmallMap<BufferId, Walk>,
     pub(crate) memory: Memory,
     pub(crate) output: Output,

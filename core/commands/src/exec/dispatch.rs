@@ -20,8 +20,11 @@ use apex_replica::text::name;
 
 use super::builtins::open::{self, Target};
 use super::builtins::windows::close_all;
-use super::builtins::{edit, files, foreground, history, look, shell, show, tools, versions};
+use super::builtins::{
+    catalogue, edit, files, foreground, history, look, shell, show, tools, versions,
+};
 use super::call::Call;
+use super::candidate::Candidate;
 use super::consent;
 use super::context::Context;
 use super::env::{Env, directory};
@@ -29,8 +32,8 @@ use super::error::{Error, Result};
 use super::invocation::Invocation;
 use super::kind::Kind;
 use super::path::{directory_of, resolve};
-use super::question::Candidate;
 use super::resolution::{Resolution, Sequel};
+use super::route::{self, Route};
 use super::save::Save;
 use super::search::{is_word, run_at, swept};
 use super::table::{self, Completion};
@@ -155,6 +158,9 @@ pub(super) fn start(cx: &mut Context<'_>, invocation: Invocation) {
         Invocation::Reload { view } => cx.spawn(view, |cx| files::get(cx, view, true)),
         Invocation::SudoSave(save) => cx.spawn(ViewId::Top, |cx| files::sudo::write(cx, save)),
         Invocation::Forget(path) => cx.spawn(ViewId::Top, |cx| versions::forget(cx, path)),
+        Invocation::Permit(permit) => {
+            cx.spawn(permit.view, |cx| catalogue::permit(cx, permit));
+        }
         Invocation::Discard { views, own } => cx.spawn(ViewId::Top, |cx| {
             history::discard(cx, views, &own);
             Ok(())
@@ -325,13 +331,15 @@ pub(super) fn run(cx: &mut Context<'_>, mut line: Line) -> Result {
     cx.task().title = word.into();
     cx.task().kind = table::kind_of(word);
     cx.task().directory = cx.env.directory(view);
-    if line.may_use_tool
-        && let Some(absence) = table::absent_tool(cx.env.state(), word, view)
-    {
-        return Err(Error::alert(absence.into_error()));
+    let route = match line.may_use_tool {
+        true => route::resolve(cx.env.state(), word, view),
+        false => Route::BuiltIn,
+    };
+    if let Some(error) = route.error() {
+        return Err(Error::alert(error));
     }
 
-    let is_for_tool = line.may_use_tool && table::is_tool_command(cx.env.state(), word);
+    let is_for_tool = matches!(route, Route::Tool(_));
     if let Some(address) = line.text.strip_prefix(':')
         && !is_for_tool
         && !address.starts_with(' ')

@@ -1,6 +1,5 @@
 //! The actions that the engine asks its driver to take.
 
-use super::save::SudoSave;
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -9,8 +8,8 @@ use apex_replica::protocol::exec::Report;
 use apex_replica::protocol::{ClientMessage, ErrorMessage};
 use apex_replica::text::Span;
 
-use super::invocation::Invocation;
 use super::job::Job;
+use super::question::Question;
 
 /// Identifies a command that waits for the driver to resume it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -179,13 +178,6 @@ pub enum Effect {
         /// The result.
         report: Report,
     },
-    /// Ask whether to run text. After a yes, call `approve` and start the invocation.
-    Confirm {
-        line: String,
-        /// Completes "it can".
-        danger: String,
-        invocation: Invocation,
-    },
     /// A command that the driver watches has ended. Its error has been shown.
     Ended {
         ticket: Ticket,
@@ -195,54 +187,10 @@ pub enum Effect {
         /// Whether it has failed because its text changed while it ran.
         has_conflict: bool,
     },
-    /// Ask whether to repeat a failed save through `sudo`.
-    OfferSudo(SudoSave),
     /// A save through `sudo` has ended, with this error if any.
     SudoEnded(BufferId, Option<ErrorMessage>),
     /// The output of the command that `Engine::capture` has run.
     Captured(String),
-    /// Ask whether to erase the history of a path, or else of all secret files.
-    OfferForget(Option<String>),
-    /// Offers a choice that typing cannot make.
-    Choose {
-        title: String,
-        detail: String,
-        steps: Vec<Step>,
-    },
-}
-
-/// An answer to [`Effect::Choose`].
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Step {
-    pub label: String,
-    pub invocation: Invocation,
-}
-
-impl Step {
-    #[must_use]
-    pub fn new(label: &str, invocation: Invocation) -> Self {
-        let label = label.into();
-        Self { label, invocation }
-    }
-
-    /// Returns the step that runs a command line in a view.
-    #[must_use]
-    pub fn command(label: &str, view: ViewId, line: impl Into<String>) -> Self {
-        let text = line.into();
-        Self::new(label, Invocation::Command { view, text })
-    }
-
-    /// The same for a built-in command whose name a tool could take.
-    pub(crate) fn built_in(label: &str, view: ViewId, text: String) -> Self {
-        let (place, tool) = (None, String::new());
-        Self::new(
-            label,
-            Invocation::Tool {
-                view,
-                place,
-                tool,
-                text,
-            },
-        )
-    }
+    /// Ask the user. For the chosen step, call `approve` and start its invocation.
+    Ask(Question),
 }

@@ -140,10 +140,10 @@ impl Engine {
         self.enter(env, |cx| cx.cancel_task(ticket.0, "cancelled"))
     }
 
-    /// Answers the latest [`Effect::Confirm`] with yes.
-    pub const fn approve(&mut self) {
-        if let Some(question) = &mut self.runtime.question {
-            question.is_approved = true;
+    /// Notes that the user has chosen this step of a question, so that it does not ask again.
+    pub fn approve(&mut self, step: &Invocation) {
+        if let Some(asked) = &mut self.runtime.consent {
+            asked.is_approved = asked.candidate.invocation == *step;
         }
     }
 

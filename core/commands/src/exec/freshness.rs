@@ -6,7 +6,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use apex_replica::ids::{BufferId, ViewId};
-use apex_replica::model::records::{HISTORY_REVISION, LIST_SOURCE, TOOL_STANDING};
+use apex_replica::model::records::{HISTORY_REVISION, LIST_SOURCE, TOOL_PROFILE};
 use apex_replica::model::state::State;
 use apex_replica::model::tool::Standing;
 
@@ -37,8 +37,10 @@ impl Freshness {
 
         // Making this one may ask a catalogue on the network.
         if let Some(tools) = tools {
-            let standings = TOOL_STANDING.members(state.meta());
-            let standings = Vec::from_iter(standings.map(|(tool, it)| (tool.into(), it)));
+            let profiles = TOOL_PROFILE.members(state.meta());
+            let standings =
+                profiles.filter_map(|(tool, profile)| Some((tool.into(), profile.standing?)));
+            let standings = Vec::from_iter(standings);
             if self.standings != standings && !self.standings.is_empty() {
                 self.outdated.insert(tools);
             }

@@ -5,6 +5,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use apex_replica::ids::{Version, ViewId};
+use apex_replica::model::card::{GrantAnswer, Terms};
 use apex_replica::replica::undo::discarding::OwnEdits;
 use apex_replica::replica::windows::Placement;
 use apex_replica::text::Span;
@@ -138,4 +139,17 @@ pub enum Invocation {
     ProjectShell { view: ViewId, root: String },
     /// Erase the history of a path. Only the answer to a question leads here.
     Forget(Option<String>),
+    /// Answer a tool's request for permissions. Only the answer to a question leads here.
+    Permit(Permit),
+}
+
+/// An answer to what the user has been shown of a tool.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Permit {
+    pub view: ViewId,
+    pub tool: String,
+    pub terms: Terms,
+    pub answer: GrantAnswer,
+    /// Whether the tool has to be fetched from its catalogue first.
+    pub installs: bool,
 }

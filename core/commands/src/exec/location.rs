@@ -10,8 +10,10 @@ use alloc::string::String;
 use alloc::vec;
 use alloc::vec::Vec;
 
+use apex_replica::settings::conventions::PositionForm;
 use apex_replica::text::{Decoder, Span, Text, encode};
 
+use super::error_formats::ErrorFormats;
 use super::escapes;
 use super::search::is_word;
 
@@ -52,9 +54,9 @@ struct Suffix<'a> {
 }
 
 /// Returns the results that the line starting at `q` lists.
-pub(super) fn listed(text: &Text, q: u64) -> Vec<Location> {
+pub(super) fn listed(formats: &ErrorFormats, text: &Text, q: u64) -> Vec<Location> {
     let line = line_at(text, q);
-    let results = suffixes(&line).filter(|(_, suffix)| suffix.is_result);
+    let results = suffixes(formats, &line).filter(|(_, suffix)| suffix.is_result);
     let inline = results.map(|(end, suffix)| Location {
         names: names_before(&line[..end], end),
         address: suffix.address,
@@ -66,7 +68,7 @@ pub(super) fn listed(text: &Text, q: u64) -> Vec<Location> {
 }
 
 /// Returns the locations that a click may mean. Outside any word, it means the rest of the line.
-pub(super) fn clicked(text: &Text, q: u64) -> Vec<Location> {
+pub(super) fn clicked(formats: &ErrorFormats, text: &Text, q: u64) -> Vec<Location> {
     let (line, click) = line_and_offset(text, q);
     let is_in_word = line[click..].starts_with(is_word);
     let mut found = Vec::new();
@@ -76,10 +78,8 @@ pub(super) fn clicked(text: &Text, q: u64) -> Vec<Location> {
         found.extend(under_heading(text, q, &line));
     }
     // In these lines of stack traces, the words before the name are part of the location.
-    let is_frame = ["File \"", "at "]
-        .iter()
-        .any(|start| line.trim_start().starts_with(start));
-    for (end, suffix) in suffixes(&line) {
+    let is_frame = formats.frames.matches(&line);
+    for (end, suffix) in suffixes(formats, &line) {
         let latest_start = if is_in_word && !is_frame { click } else { end };
         let names = names_before(&line[..end], latest_start);
         if click <= line.len() - suffix.rest.len() && !names.is_empty() {
@@ -147,22 +147,21 @@ fn line_and_offset(text: &Text, q: u64) -> (String, usize) {
     (line_at(text, q), escapes::strip(&before).len())
 }
 
-fn suffixes(line: &str) -> impl Iterator<Item = (usize, Suffix<'_>)> {
+/// Returns each position in a line, with the offset at which the file name before it ends.
+fn suffixes<'a>(
+    formats: &ErrorFormats,
+    line: &'a str,
+) -> impl Iterator<Item = (usize, Suffix<'a>)> {
     let mut consumed = 1;
-    line.match_indices([':', '(', '"', ' ', '-'])
-        .filter_map(move |(end, _)| {
-            let suffix = suffix(&line[..end], &line[end..]).filter(|_| end >= consumed)?;
-            consumed = line.len() - suffix.rest.len();
-            Some((end, suffix))
-        })
+    let may_start = move |c: char| matches!(c, ':' | '-') || formats.position_starts.contains(&c);
+    line.match_indices(may_start).filter_map(move |(end, _)| {
+        let suffix = suffix(formats, &line[..end], &line[end..]).filter(|_| end >= consumed)?;
+        consumed = line.len() - suffix.rest.len();
+        Some((end, suffix))
+    })
 }
 
-fn suffix<'a>(before: &str, text: &'a str) -> Option<Suffix<'a>> {
-    let after = |prefix, separator| position(text.strip_prefix(prefix)?, separator);
-    let secondary = |suffix| Suffix {
-        is_result: false,
-        ..suffix
-    };
+fn suffix<'a>(formats: &ErrorFormats, before: &str, text: &'a str) -> Option<Suffix<'a>> {
     // pytest: `test_a.py::Class::test_b`.
     if let Some(id) = text.strip_prefix("::").filter(|_| before.ends_with(".py")) {
         let rest = id.trim_start_matches(|c| is_word(c) || c == ':');
@@ -176,27 +175,29 @@ fn suffix<'a>(before: &str, text: &'a str) -> Option<Suffix<'a>> {
             is_result: false,
         });
     }
-    after(":", ':')
-        // Python, bash, dash and Perl.
-        .or_else(|| after("\", line ", ':'))
-        .or_else(|| after(": line ", ':'))
-        .or_else(|| after(": ", ':').filter(|suffix| suffix.rest.starts_with(": ")))
-        .or_else(|| after(" line ", ':').filter(|_| before.contains(" at ")))
-        // Maven, then tsc and MSBuild.
-        .or_else(|| after(":[", ','))
-        .or_else(|| after("(", ',').filter(|suffix| suffix.rest.starts_with("):")))
-        // A context line of grep.
-        .or_else(|| {
-            after("-", ':')
-                .filter(|suffix| suffix.rest.starts_with('-') && before.contains('.'))
-                .map(secondary)
-        })
+
+    let in_form = |form: &PositionForm| {
+        let numbers = text.strip_prefix(form.before_line.as_str())?;
+        let suffix = position(numbers, form.before_column.as_deref())?;
+        let fits = suffix.rest.starts_with(&form.after) && before.contains(&form.before_file);
+        fits.then_some(suffix)
+    };
+    (formats.positions.iter().find_map(in_form)).or_else(|| context_line(before, text))
 }
 
-/// Reads a line number and an optional column.
-fn position(text: &str, separator: char) -> Option<Suffix<'_>> {
+/// Reads the `-12-` in a line of context from a search.
+fn context_line<'a>(before: &str, text: &'a str) -> Option<Suffix<'a>> {
+    let suffix = position(text.strip_prefix('-')?, Some(":"))?;
+    (suffix.rest.starts_with('-') && before.contains('.')).then_some(Suffix {
+        is_result: false,
+        ..suffix
+    })
+}
+
+/// Reads a line number, and a column if one follows the separator.
+fn position<'a>(text: &'a str, separator: Option<&str>) -> Option<Suffix<'a>> {
     let (line, rest) = number(text)?;
-    let column = rest.strip_prefix(separator).and_then(number);
+    let column = separator.and_then(|separator| number(rest.strip_prefix(separator)?));
     let (address, rest) = match column.filter(|(_, rest)| !rest.starts_with(is_word)) {
         Some((column, rest)) => (format!("{line}:{column}"), rest),
         None => (format!("{line}"), rest),
@@ -301,7 +302,7 @@ fn under_heading(text: &Text, q: u64, line: &str) -> Option<Location> {
     let is_numbered = |line: &str, separators: &[char]| {
         number(line.trim_start()).is_some_and(|(_, rest)| rest.starts_with(separators))
     };
-    let address = position(line.trim_start(), ':')
+    let address = position(line.trim_start(), Some(":"))
         .filter(|_| is_numbered(line, &[':']))?
         .address;
     let heading = above
@@ -343,8 +344,26 @@ mod tests {
             names: vec!["a/t.ts".into()],
             address: "3:7".into(),
         }];
-        assert_eq!(listed(&text, 0), expected);
-        assert_eq!(clicked(&text, 8), expected);
+        assert_eq!(listed(&ErrorFormats::built_in(), &text, 0), expected);
+        assert_eq!(clicked(&ErrorFormats::built_in(), &text, 8), expected);
+    }
+
+    #[test]
+    fn a_setting_adds_a_form_whose_texts_must_all_be_there() {
+        let forms = "in {file}→{line}/{column}!\n{file} row {line}";
+        let settings = [("errors.a.positions".into(), forms.into())].into();
+        let formats = ErrorFormats::with_settings(&settings);
+        for (line, expected) in [
+            ("in a.x→3/4! wrong", Some("3:4")),
+            ("in a.x→3! wrong", Some("3")),
+            ("in a.x→3/4 wrong", None),
+            ("at a.x→3/4! wrong", None),
+            ("a.x row 3:4", Some("3")),
+            ("a.x:5", Some("5")),
+        ] {
+            let found = listed(&formats, &line.into(), 0);
+            assert_eq!(found.first().map(|it| &*it.address), expected, "{line}");
+        }
     }
 
     #[test]
@@ -356,7 +375,11 @@ mod tests {
             "a.c-3-context",
             "x:99999999999999999999",
         ] {
-            assert_eq!(listed(&line.into(), 0), [], "{line}");
+            assert_eq!(
+                listed(&ErrorFormats::built_in(), &line.into(), 0),
+                [],
+                "{line}"
+            );
         }
     }
 
@@ -364,7 +387,11 @@ mod tests {
     fn only_clicks_up_to_the_end_of_a_location_mean_it() {
         let text = Text::from("\u{feff}é%é.c:7: über\r\n");
         for q in 0..=text.len() {
-            assert_eq!(clicked(&text, q).len(), usize::from(q <= 8), "{q}");
+            assert_eq!(
+                clicked(&ErrorFormats::built_in(), &text, q).len(),
+                usize::from(q <= 8),
+                "{q}"
+            );
         }
     }
 }

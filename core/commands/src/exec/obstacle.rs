@@ -9,8 +9,9 @@ use apex_replica::ids::{BufferId, Version};
 use apex_replica::model::preset;
 
 use super::context::Context;
-use super::effect::{Effect, Step};
+use super::effect::Effect;
 use super::error::Error;
+use super::question::{Question, Step};
 
 /// Returns whether the command's user sees the menu, and can be asked.
 pub(crate) fn can_ask(cx: &Context<'_>) -> bool {
@@ -31,10 +32,6 @@ pub(crate) fn accepts_loss(cx: &mut Context<'_>, buffer: BufferId, version: Vers
 /// Asks which step to take. Returns the error with which the command ends meanwhile.
 pub(crate) fn ask(cx: &mut Context<'_>, title: String, detail: String, steps: Vec<Step>) -> Error {
     let error = Error::alert(title.clone());
-    cx.emit(Effect::Choose {
-        title,
-        detail,
-        steps,
-    });
+    cx.emit(Effect::Ask(Question::new(title, detail, steps)));
     error
 }

@@ -8,10 +8,12 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use apex_replica::protocol::shell::{Convention, Origin, Reach};
+use apex_replica::settings::conventions::Base;
 use apex_replica::text::{Span, Text};
 
 use self::command_line::{CommandLine, HERE};
 use self::directories::{DIRECTORY_COUNT_MAX, Directories};
+use super::error_formats::ErrorFormats;
 use super::escapes;
 
 /// How many characters before a line are read. A command's output is never longer.
@@ -32,7 +34,12 @@ pub(super) enum Commands {
 
 impl Commands {
     /// Returns the origins of the lines that contain these positions.
-    pub(super) fn origins(&self, text: &Text, positions: &[u64]) -> Vec<Origin> {
+    pub(super) fn origins(
+        &self,
+        formats: &ErrorFormats,
+        text: &Text,
+        positions: &[u64],
+    ) -> Vec<Origin> {
         let line_of = |q: &u64| text.line_of(*q.min(&text.len()));
         let mut lines: Vec<u64> = positions.iter().map(line_of).collect();
         lines.sort_unstable();
@@ -42,7 +49,8 @@ impl Commands {
             .chunk_by(|a, b| run(a) == run(b))
             .flat_map(|lines| {
                 let (start, command) = run(&lines[0]);
-                self.reader(text, command).origins(text, start, lines)
+                self.reader(formats, text, command)
+                    .origins(text, start, lines)
             })
             .collect();
         let index = |q| lines.partition_point(|line| *line < line_of(q));
@@ -61,13 +69,13 @@ impl Commands {
         run.map_or((0, ""), |(start, command)| (*start, command))
     }
 
-    fn reader(&self, text: &Text, listed: &str) -> Reader {
+    fn reader<'a>(&self, formats: &'a ErrorFormats, text: &Text, listed: &str) -> Reader<'a> {
         let is_build = matches!(self, Self::Build);
         let mut command = if is_build {
             let heading = text.slice(text.line_content(0));
-            CommandLine::parse(heading.strip_prefix("$ ").unwrap_or_default())
+            CommandLine::parse(formats, heading.strip_prefix("$ ").unwrap_or_default())
         } else {
-            CommandLine::parse(listed)
+            CommandLine::parse(formats, listed)
         };
         let reach = if is_build || command.directories != [HERE] {
             Reach::Below
@@ -75,6 +83,7 @@ impl Commands {
             Reach::Project
         };
         Reader {
+            formats,
             packages: core::mem::take(&mut command.packages),
             has_cargo_finished: false,
             directories: Directories::new(command, reach, !matches!(self, Self::Terminal)),
@@ -88,14 +97,15 @@ pub(super) fn is_here(origin: &Origin) -> bool {
 }
 
 /// Reads the output of one command.
-struct Reader {
+struct Reader<'a> {
+    formats: &'a ErrorFormats,
     directories: Directories,
     /// The directories of the packages that cargo has said it compiles.
     packages: Vec<String>,
     has_cargo_finished: bool,
 }
 
-impl Reader {
+impl Reader<'_> {
     /// Returns the origin of each of some ascending line numbers, in output that starts at `start`.
     fn origins(mut self, text: &Text, start: u64, wanted: &[u64]) -> Vec<Origin> {
         let [first, last] = [0, wanted.len() - 1].map(|index| text.line_start(wanted[index]));
@@ -114,17 +124,21 @@ impl Reader {
             if number != wanted[origins.len()] {
                 continue;
             }
-            let convention = if is_go_test_message(line) {
-                if go_package.0 <= number {
-                    let named = |(at, line)| Some((at, Some(tested_package(line)?)));
-                    go_package = lines.clone().find_map(named).unwrap_or((u64::MAX, None));
+
+            let bases = self.formats.bases.iter();
+            let mut matching = bases.filter(|(patterns, _)| patterns.matches(line));
+            let convention = matching.find_map(|(_, base)| match base {
+                Base::CargoWorkspace => Some(Convention::Cargo(self.packages.clone())),
+                Base::GoPackage if is_test_message(line) => {
+                    if go_package.0 <= number {
+                        let named = |(at, line)| Some((at, Some(tested_package(line)?)));
+                        go_package = lines.clone().find_map(named).unwrap_or((u64::MAX, None));
+                    }
+                    go_package.1.clone().map(Convention::GoTest)
                 }
-                go_package.1.clone().map(Convention::GoTest)
-            } else if is_from_rustc(line) {
-                Some(Convention::Cargo(self.packages.clone()))
-            } else {
-                frame_package(line).map(Convention::Java)
-            };
+                Base::GoPackage => None,
+                Base::JavaPackage => frame_package(line).map(Convention::Java),
+            });
             let (directories, reach) = self.directories.of(line);
             origins.push(Origin::new(
                 directories,
@@ -137,7 +151,7 @@ impl Reader {
     }
 
     fn read(&mut self, line: &str) {
-        self.directories.read(line);
+        self.directories.read(self.formats, line);
         let line = line.trim_start();
         let package = compiled_package(line);
         // Tests panic after the compilation, but a diagnostic belongs to a later run of cargo.
@@ -160,16 +174,12 @@ fn compiled_package(line: &str) -> Option<&str> {
     rest[rest.find(" (/")? + 2..].strip_suffix(')')
 }
 
-fn is_from_rustc(line: &str) -> bool {
-    let is_arrow = |arrow| line.trim_start().starts_with(arrow);
-    line.contains(".rs:")
-        && (is_arrow("--> ") || is_arrow("::: ") || line.contains(" panicked at "))
-}
-
 /// Recognizes `    a_test.go:12: text`, which has no directory.
-fn is_go_test_message(line: &str) -> bool {
-    let name = line.trim_start().split_once(".go:");
-    line.starts_with([' ', '\t']) && name.is_some_and(|(stem, _)| !stem.contains(['/', ' ']))
+fn is_test_message(line: &str) -> bool {
+    let (name, rest) = line.trim_start().split_once(':').unwrap_or_default();
+    let is_bare_name = name.contains('.') && !name.contains(['/', ' ']);
+    let has_number = rest.starts_with(|c: char| c.is_ascii_digit());
+    line.starts_with([' ', '\t']) && is_bare_name && has_number
 }
 
 /// Reads the line that ends the output of a Go package's tests.
@@ -209,7 +219,9 @@ mod tests {
         };
         let lines: Vec<String> = output.split('|').map(announce).collect();
         let text = Text::from(lines.join("\n").as_str());
-        let origin = commands.origins(&text, &[text.len(), 0]).remove(0);
+        let origin = commands
+            .origins(&ErrorFormats::built_in(), &text, &[text.len(), 0])
+            .remove(0);
         let groups: Vec<_> = origin.directories.iter().map(|it| it.join(",")).collect();
         format!("{} {:?}", groups.join(";"), origin.reach)
     }

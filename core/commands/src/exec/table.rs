@@ -5,14 +5,12 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use apex_replica::ids::ViewId;
 use apex_replica::model::records;
 use apex_replica::model::state::State;
 use apex_replica::model::term::program_of;
 use apex_replica::sort::Gather;
 use apex_replica::text::name::last_word;
 
-use super::absence::Absence;
 use super::builtins::{
     build, catalogue, changes, clipboard, compare, dump, edit, files, folders, history, local,
     look, next_error, open, permissions, reapply, separate, settings, shell, versions, windows,
@@ -257,7 +255,7 @@ const COMMANDS: &[Command] = &[
         .risks(&[Risk::Permits])
         .taking("TOOL", Completion::Tools),
     Command::new("Grants", |cx, call| cx.in_ui(call.view, UiCommand::Grants))
-        .label("Permission requests")
+        .label("List all permission requests")
         .help("show permission requests from tools")
         .kind(Kind::Focus)
         .immediate(),
@@ -490,7 +488,7 @@ pub const fn commands() -> &'static [Command] {
 pub fn find(name: &str) -> Option<&'static Command> {
     COMMANDS
         .iter()
-        .find(|command| command.names().any(|known| known == name))
+        .find(|command| command.name == name || command.aliases.contains(&name))
 }
 
 /// Returns the kind of the command with a name.
@@ -517,23 +515,11 @@ pub fn sets_variables(line: &str) -> bool {
     })
 }
 
-/// Returns whether a command line is for a tool.
+/// Returns whether some running tool has the command of a line, for whichever files.
 #[must_use]
 pub fn is_tool_command(state: &State, line: &str) -> bool {
     let word = line.split_whitespace().next().unwrap_or_default();
     !is_reserved(word) && state.meta().tool_of(word).is_some()
-}
-
-/// Returns the tool that a command line is for, if that cannot take it now.
-#[must_use]
-pub fn absent_tool<'a>(state: &'a State, line: &str, view: ViewId) -> Option<Absence<'a>> {
-    let word = line.split_whitespace().next()?;
-    match find(word) {
-        None => Absence::of(state, word, view),
-        Some(_) if is_reserved(word) => None,
-        // A tool that does not run must not disable a built-in command.
-        Some(_) => Absence::of_starting_owner(state, word, view),
-    }
 }
 
 /// Returns whether a name always means the built-in command.
@@ -573,7 +559,10 @@ pub fn completions(state: &State, line: &str) -> Option<Vec<String>> {
             Completion::Files | Completion::Directories | Completion::Shell => return None,
             Completion::None => BTreeSet::new(),
             Completion::Words(words) => words.iter().copied().gather(),
-            Completion::Tools => meta.grants.keys().map(String::as_str).gather(),
+            Completion::Tools => records::TOOL_PROFILE
+                .members(meta)
+                .map(|(tool, _)| tool)
+                .gather(),
             Completion::Processes => meta
                 .processes
                 .values()

@@ -4,11 +4,11 @@
 
 use alloc::vec::Vec;
 
+use apex_lexer::{Lexer, Pass, Region};
 use apex_replica::text::{Span, Text};
 use memchr::memrchr;
 
 use super::brackets::Brackets;
-use super::lexer::{Lexer, Region};
 
 /// A part of a text with one byte for each character. Any that is not ASCII is a letter.
 #[derive(Clone, Debug, Default)]
@@ -17,21 +17,21 @@ pub(crate) struct Scan {
     pub(crate) bytes: Vec<u8>,
     pub(super) regions: Vec<Region>,
     pub(crate) brackets: Brackets,
-    /// The [`Lexer::rules`] that it was read by.
-    rules: Vec<u8>,
+    /// The lexer that it was read by.
+    lexer: Option<Lexer>,
 }
 
 impl Scan {
     /// Makes this the scan of a span.
-    pub(super) fn update(&mut self, text: &Text, span: Span, lexer: Option<&Lexer<'_>>) {
-        let rules = lexer.map(Lexer::rules).unwrap_or_default();
-        if self.rules != rules {
+    pub(super) fn update(&mut self, text: &Text, span: Span, lexer: Option<Lexer>) {
+        if self.lexer != lexer {
             self.bytes.clear();
         }
-        (self.start, self.rules) = (span.q0, rules);
+        let reach = lexer.as_ref().map_or(0, Lexer::reach);
+        (self.start, self.lexer) = (span.q0, lexer);
+
         let same_len = self.replace_bytes(text, span);
-        let reach = lexer.map_or(0, Lexer::reach);
-        self.read_from(self.line_in_code(same_len.saturating_sub(reach)), lexer);
+        self.read_from(self.line_in_code(same_len.saturating_sub(reach)));
     }
 
     /// Returns a scan of the same characters in which all brackets count.
@@ -41,7 +41,7 @@ impl Scan {
             bytes: self.bytes.clone(),
             ..Self::default()
         };
-        scan.read_from(0, None);
+        scan.read_from(0);
         scan
     }
 
@@ -81,35 +81,27 @@ impl Scan {
         }
     }
 
-    fn read_from(&mut self, mut at: usize, lexer: Option<&Lexer<'_>>) {
+    fn read_from(&mut self, mut at: usize) {
         let kept = self.regions.partition_point(|it| it.start < at);
         self.regions.truncate(kept);
         self.brackets.truncate(at);
-        let mut stops = lexer.map_or([false; 256], |it| it.starts);
+
+        let lexer = self.lexer.as_ref();
+        let mut stops = lexer.map_or([false; 256], |lexer| *lexer.starts());
         for bracket in b"()[]{}" {
             stops[usize::from(*bracket)] = true;
         }
-        // A here-document starts after the rest of the line that announces it.
-        let (bytes, mut announced) = (&self.bytes, None::<Region>);
+
+        let bytes = &self.bytes;
+        let mut pass = lexer.map(|lexer| Pass::new(lexer, bytes));
         while let Some(distance) = bytes[at..].iter().position(|it| stops[usize::from(*it)]) {
             at += distance;
-            let due = announced
-                .take_if(|it| it.start <= at)
-                .filter(|it| it.start == at);
-            match due.or_else(|| lexer?.region(bytes, at)) {
-                Some(region) if region.start == at => {
-                    self.regions.push(region);
-                    at = region.end;
-                }
-                later => {
-                    // One line can announce several, which follow each other.
-                    announced = announced
-                        .into_iter()
-                        .chain(later)
-                        .max_by_key(|region| region.end);
-                    self.brackets.add(bytes, at);
-                    at += 1;
-                }
+            if let Some(region) = pass.as_mut().and_then(|pass| pass.region_at(at)) {
+                self.regions.push(region);
+                at = region.end;
+            } else {
+                self.brackets.add(bytes, at);
+                at += 1;
             }
         }
     }
@@ -139,6 +131,7 @@ mod tests {
 
     use super::*;
     use crate::Context;
+    use crate::code::{Reading, lexer_of};
     use crate::syntax::Syntax;
 
     #[test]
@@ -152,7 +145,7 @@ mod tests {
         for name in ["a.rs", "a.js", "a.py", "a.sh"].repeat(5) {
             let buffer = Buffer::new(BufferKind::File, name.into());
             let cx = Context::new(&state, &buffer, &Span::default().into());
-            let lexer = Lexer::new(Syntax::of(&cx).unwrap());
+            let lexer = lexer_of(Syntax::of(&cx).unwrap(), Reading::Local);
             let mut text = Text::new();
             for _ in 0..300 {
                 let q = random.random_range(0..=text.len());
@@ -161,7 +154,7 @@ mod tests {
                 let span = Span::new(0, random.random_range(text.len() / 2..=text.len()));
                 let mut fresh = Scan::default();
                 let [kept, fresh] = [&mut kept, &mut fresh].map(|scan| {
-                    scan.update(&text, span, Some(&lexer));
+                    scan.update(&text, span, Some(lexer.clone()));
                     format!("{scan:?}")
                 });
                 assert_eq!(kept, fresh, "{name}: {text:?}");

@@ -39,7 +39,7 @@ impl Literals {
 
         let bytes = || code::narrowed(&cx.text, Span::new(syntax.start, cx.text.len()));
         let ranges = if syntax.has(Property::Fences) {
-            fenced(&bytes())
+            apex_lexer::fenced_code(&bytes())
         } else if syntax.has(Property::Tags) {
             tags::verbatim(&bytes())
         } else if entries::is_language(syntax) {
@@ -75,7 +75,7 @@ fn strings(cx: &Context<'_>, syntax: Syntax<'_>) -> Result<Vec<Range<usize>>, Pl
         regions.retain(|region| region.class == Class::String);
 
         match regions.last() {
-            Some(last) if last.spans_lines && last.mark_lens[1] == 0 => {
+            Some(last) if last.spans_lines && !last.is_closed() => {
                 let line = cx.text.line_of(syntax.start + last.start as u64);
                 Err(PlanError::UnclosedString(line + 1))
             }
@@ -87,35 +87,4 @@ fn strings(cx: &Context<'_>, syntax: Syntax<'_>) -> Result<Vec<Range<usize>>, Pl
 
     // A quote without a partner shows that the guess was wrong.
     read(Reading::WholeWithLongQuotes).or_else(|_| read(Reading::Whole))
-}
-
-/// Returns the fenced code of Markdown, each from the line feed of its opening fence.
-fn fenced(text: &[u8]) -> Vec<Range<usize>> {
-    let mut blocks = Vec::new();
-    let mut open: Option<(&[u8], usize)> = None;
-    let mut end = 0;
-    for line in text.split_inclusive(|byte| *byte == b'\n') {
-        let start = end;
-        end += line.len();
-
-        // A fence can be in a quotation or a list.
-        let is_lead = |byte: &&u8| b" \t>-+*.)".contains(byte) || byte.is_ascii_digit();
-        let (lead, rest) = line.split_at(line.iter().take_while(is_lead).count());
-        let mark = rest.first().filter(|mark| b"`~".contains(mark));
-        let (fence, info) =
-            rest.split_at(rest.iter().take_while(|byte| Some(*byte) == mark).count());
-
-        let is_bare =
-            info.trim_ascii().is_empty() && lead.iter().all(|byte| b" \t>".contains(byte));
-        match open {
-            Some((opening, from)) if is_bare && fence.starts_with(opening) => {
-                blocks.push(from..start);
-                open = None;
-            }
-            None if fence.len() >= 3 && !info.contains(&b'`') => open = Some((fence, end - 1)),
-            _ => {}
-        }
-    }
-    blocks.extend(open.map(|(_, from)| from..text.len()));
-    blocks
 }

@@ -55,15 +55,6 @@ pub const SETTINGS: [(&str, &str); 5] = [
     ),
 ];
 
-/// The tools' tables of outside programs, which `apex doctor` checks.
-pub mod tables {
-    pub const FORMATTERS: &str = "plugins/fmt/src/formatters.toml";
-    pub const ADAPTERS: &str = "plugins/debug/src/launch/adapters.toml";
-    pub const SERVERS: &str = "plugins/lsp/src/servers.toml";
-    pub const CLIENT_CAPABILITIES: &str = "plugins/lsp/src/protocol/client.json";
-    pub const USER_SERVERS: &str = "tools/lsp.toml";
-}
-
 #[must_use]
 pub fn named(name: &str) -> Option<&'static BundledTool> {
     TOOLS.iter().find(|tool| tool.name == name)

@@ -72,14 +72,6 @@ pub struct Comparing {
     pub mode: Mode,
 }
 
-/// A row of a built-in list.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Row {
-    /// Tells the list's commands what the row stands for.
-    pub id: String,
-    pub text: String,
-}
-
 impl Mode {
     fn decode(index: u64) -> Option<Self> {
         [Self::Focus, Self::Show, Self::Update]

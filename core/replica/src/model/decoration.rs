@@ -1,4 +1,4 @@
-//! Styles, signs, virtual text, foldable ranges and diagnostics that tools attach to buffers.
+//! Styles, signs, virtual text, folds, diagnostics and buttons that tools attach to buffers.
 //!
 //! They are derived data, outside the logs and the hashes. The daemon and each UI keep a store
 //! and move it through the edits that their own node has seen.
@@ -15,7 +15,7 @@ use alloc::string::String;
 use serde::{Deserialize, Serialize};
 
 pub(crate) use self::displaced::Displaced;
-pub use self::layer::{Item, Kind, Layer, Severity};
+pub use self::layer::{ButtonPlace, Item, Kind, Layer, Severity};
 pub use self::literal::{LiteralError, is_literal, literal_style};
 pub use self::mapping::Mapping;
 use crate::ids::{AttachmentId, BufferId, Version, WindowId};

@@ -651,7 +651,7 @@ pub enum MetaOp {
         /// The duration of the claim, in milliseconds.
         ms: u32,
     },
-    /// Records a tool's request for permissions.
+    /// A tool's request for permissions. Only stored sessions have it; see a tool's card.
     GrantAsked {
         /// The tool's name.
         tool: String,
@@ -660,7 +660,7 @@ pub enum MetaOp {
         /// The requested permissions, one line each.
         wants: Vec<String>,
     },
-    /// Records the user's answer to a request for permissions.
+    /// The user's answer to such a request.
     GrantDecided {
         /// The tool's name.
         tool: String,

@@ -9,6 +9,8 @@
 
 use alloc::string::String;
 
+use serde::{Deserialize, Serialize};
+
 use crate::text::Text;
 
 /// The message for an attempt to change a panel.
@@ -114,9 +116,10 @@ impl<'a> Docking<'a> {
 }
 
 /// Whether a row has children, and whether they are listed.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Expander {
     /// It has none.
+    #[default]
     Leaf,
     /// They are hidden.
     Collapsed,
@@ -130,7 +133,7 @@ impl Expander {
 }
 
 /// The state of a row's check box.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Check {
     Off,
     On,

@@ -55,6 +55,17 @@ impl Proposal {
         }
     }
 
+    /// Returns the buffer and the group that its edit reacts to, if it is a reaction.
+    #[must_use]
+    pub fn reaction(&self) -> Option<(BufferId, GroupId)> {
+        match self.changes.as_slice() {
+            [Change::Edit { buffer, .. }, Change::ReactTo(id, group)] if buffer == id => {
+                Some((*id, *group))
+            }
+            _ => None,
+        }
+    }
+
     /// Returns a proposal with only the changes at these ascending indexes.
     #[must_use]
     pub fn part(&self, at: &[usize]) -> Self {
@@ -205,6 +216,9 @@ pub enum Change {
     /// From the daemon: closes a window that another session has taken over with its text at this
     /// version, unless that text has been edited since.
     Surrender(WindowId, Version),
+    /// Follows an edit of this buffer that reacts to the edits of a group, and puts it into their
+    /// undo step.
+    ReactTo(BufferId, GroupId),
 }
 
 /// The buffer of the top row. A change to the layout names it to go to that buffer's leader.
@@ -248,6 +262,7 @@ impl Change {
             | Self::Undo { buffer, .. }
             | Self::Redo { buffer, .. }
             | Self::JoinGroup(buffer, _)
+            | Self::ReactTo(buffer, _)
             | Self::Dock(buffer, _)
             | Self::OpenConsole(buffer, _)
             | Self::Set(buffer, _)

@@ -4,12 +4,14 @@
 //! module builds or parses these keys. Keys and values are journaled, so neither may change.
 
 mod access;
+mod card;
 mod codec;
 mod spec;
 #[cfg(test)]
 mod tests;
 
 pub use self::access::{Family, Record, Setting, Store};
+pub use self::card::{CardKeys, CardTitles};
 pub use self::codec::{
     AppliedVersion, Buffers, Codec, Colours, FilesQuestion, KeyBindings, Lines, Offer, PaneWords,
     PathDigest, Question, RowIds, ScopedCommand, Unwritable, WinInput, Windows, Words,
@@ -18,13 +20,15 @@ pub use self::spec::{Lifetime, Owner, Scope, Spec};
 use crate::ids::{AttachmentId, BufferId, GroupId, Version, WindowId};
 use crate::model::access::Access;
 use crate::model::alerts::Alerts;
+use crate::model::card::{Profile, ToolCard};
 use crate::model::comparison::Comparison;
 use crate::model::keymap::Keymap;
+use crate::model::packaged::Packaged;
 use crate::model::panel::Dock;
 use crate::model::panes::{PanelSizes, ProjectPanes};
 use crate::model::place::Place;
 use crate::model::rule::Rule;
-use crate::model::tool::{Coverage, Launch, Standing, ToolRole};
+use crate::model::tool::Launch;
 
 /// Declares a constant for each record, and lists them in [`ALL`].
 macro_rules! registry {
@@ -85,40 +89,15 @@ registry! {
     UNRECORDED: Family<BufferId, str> = "unrecorded.*", Session, Daemon, Mirror;
     /// The command that a click in the gutter runs, by tool.
     GUTTER_CLICK: Family<str, ScopedCommand> = "gutter-click.*", Session, Tool, Attachment;
-    /// Lines that describe a tool which waits for a grant: its version, origin and summary.
-    GRANT_DETAILS: Family<str, str> = "grant.details.*", Session, Daemon, Mirror;
     /// Changes each time the session is restored from a damaged journal, so that a running UI can
     /// supply what was lost.
     SALVAGE_ID: Record<str> = "journal.salvaged", Session, Daemon, Permanent;
-    /// The default key bindings in a tool's manifest.
-    TOOL_KEYS: Family<str, KeyBindings> = "keys.*", Session, Daemon, Mirror;
-    /// The `[commands]` table in a tool's manifest.
-    TOOL_COMMANDS: Family<str, str> = "tool-commands.*", Session, Daemon, Mirror;
-    /// The `actions` in a tool's manifest.
-    TOOL_ACTIONS: Family<str, str> = "tool-actions.*", Session, Daemon, Mirror;
-    /// The `[titles]` in a tool's manifest, as pairs of a window's name and its title.
-    TOOL_TITLES: Family<str, KeyBindings> = "tool-titles.*", Session, Daemon, Mirror;
-    /// Exists for each granted tool that ships with the daemon.
-    BUNDLED_TOOL: Family<str, str> = "tool-bundled.*", Session, Daemon, Mirror;
-    /// Only a journal of 0.6.0 has these. The daemon removes them when it has restored the session.
-    STORED_TOOL_ROWS: Family<str, str> = "tool-rows.*", Session, Daemon, Mirror;
     /// Exists until the daemon has read its plugin directories.
     TOOLS_UNLISTED: Record<str> = "tools.unlisted", Session, Daemon, Mirror;
-    /// Exists for each installed tool.
-    TOOL_STANDING: Family<str, Standing> = "tool-standing.*", Session, Daemon, Mirror;
-    /// The commands that an installed tool is known to have, running or not.
-    TOOL_WORDS: Family<str, Words> = "tool-words.*", Session, Daemon, Mirror;
-    /// The same for a tool that will replace the one of its name once it is granted.
-    CANDIDATE_WORDS: Family<str, Words> = "tool-candidate.*", Session, Daemon, Mirror;
-    /// The same for a bundled tool that the user's tool of its name has replaced.
-    REPLACED_WORDS: Family<str, Words> = "tool-replaced.*", Session, Daemon, Mirror;
-    /// The languages in an enabled tool's manifest, running or not.
-    DECLARED_LANGUAGES: Family<str, Words> = "tool-languages.*", Session, Daemon, Mirror;
-    /// Where each enabled tool provides a role.
-    TOOL_ROLE: Family<(ToolRole, &'static str), Coverage<'static>> = "tool-role.*",
-        Session, Daemon, Mirror;
-    /// Exists for each tool that `FormatOnSave` may grant.
-    FORMATS_ON_SAVE: Family<str, str> = "tool-on-save.*", Session, Daemon, Mirror;
+    /// The description of each installed tool, by its name.
+    TOOL_CARD: Family<str, ToolCard<'static>> = "tool-card.*", Session, Daemon, Mirror;
+    /// The additions of granted packages.
+    PACKAGED: Family<Packaged<'static>, str> = "packaged.*", Session, Daemon, Mirror;
     /// Exists for each tool that has registered its commands.
     TOOL_STARTED: Family<str, Launch> = "tool-started.*", Session, Tool, Attachment;
     /// The names in a project's root that the coverage of some role asks for.
@@ -253,6 +232,8 @@ registry! {
     /// A register, a mark or a history of vim keys, in format 1. They are stored in the
     /// top row's buffer.
     VIM_MEMORY: Family<str, str> = "vim.1.*", Buffer, Leader, Permanent;
+    /// The group that Undo and Redo take together with a later one, by that later one.
+    CONTINUES: Family<GroupId, GroupId> = "continues.*", Buffer, Leader, Permanent;
     /// The group that an inverse edit has redone, by the group of that edit.
     REDOES: Family<GroupId, GroupId> = "redoes.*", Buffer, Leader, Permanent;
     /// The group that an inverse edit has undone, by the group of that edit.
@@ -280,10 +261,45 @@ registry! {
     SEEN_ALERTS: Record<Alerts> = "terminal.seen", Window, Leader, Permanent;
 }
 
+// Parts of the cards, for code that runs for every key or frame. They are much quicker to read.
+pub const TOOL_PROFILE: Family<str, Profile<'static>> = TOOL_CARD.read_as();
+pub const TOOL_KEYS: Family<str, CardKeys> = TOOL_CARD.read_as();
+pub const TOOL_TITLES: Family<str, CardTitles> = TOOL_CARD.read_as();
+
+/// The keys with which stored sessions of 0.6.0 and earlier describe tools. The daemon removes them
+/// when it restores one, and publishes cards from the installed tools.
+pub const RETIRED: [Spec; 14] = [
+    retired("grant.details.*"),
+    retired("keys.*"),
+    retired("tool-actions.*"),
+    retired("tool-bundled.*"),
+    retired("tool-candidate.*"),
+    retired("tool-commands.*"),
+    retired("tool-languages.*"),
+    retired("tool-on-save.*"),
+    retired("tool-replaced.*"),
+    retired("tool-role.*"),
+    retired("tool-rows.*"),
+    retired("tool-standing.*"),
+    retired("tool-titles.*"),
+    retired("tool-words.*"),
+];
+
+const fn retired(pattern: &'static str) -> Spec {
+    Spec::new(pattern, Scope::Session, Owner::Daemon, Lifetime::Mirror)
+}
+
+/// Returns whether a session's setting is one of [`RETIRED`].
+#[must_use]
+pub fn is_retired(key: &str) -> bool {
+    RETIRED.iter().any(|spec| spec.matches(key))
+}
+
 /// Returns the description of the record with this key, or `None` for an ordinary setting.
 #[must_use]
 pub fn find(scope: Scope, key: &str) -> Option<&'static Spec> {
     ALL.iter()
+        .chain(&RETIRED)
         .find(|spec| spec.scope == scope && spec.matches(key))
 }
 

@@ -4,7 +4,7 @@
 //! 2. Labels are kept in the sessions' own journals. Each run of the daemon begins the registry
 //!    anew with what it finds there, so that the two cannot differ.
 
-use alloc::collections::BTreeMap;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 
 use serde::{Deserialize, Serialize};
@@ -30,6 +30,8 @@ pub enum RegistryOp {
     },
     /// A session ended.
     SessionDel(SessionId),
+    /// A session has become that of a project. It may have existed for long.
+    SessionAssigned(SessionId),
 }
 
 /// An entry of the registry's log.
@@ -61,6 +63,8 @@ pub struct Registry {
     /// The last entry that is in it.
     seq: Seq,
     sessions: BTreeMap<SessionId, String>,
+    /// Those that have been given a project.
+    assigned: BTreeSet<SessionId>,
 }
 
 impl Registry {
@@ -68,6 +72,12 @@ impl Registry {
     pub fn sessions(&self) -> impl Iterator<Item = (SessionId, &str)> {
         let sessions = self.sessions.iter();
         sessions.map(|(id, label)| (*id, label.as_str()))
+    }
+
+    /// Returns whether a session has been given a project.
+    #[must_use]
+    pub fn is_assigned(&self, session: SessionId) -> bool {
+        self.assigned.contains(&session)
     }
 
     /// Returns the label of a session.
@@ -119,6 +129,11 @@ impl Registry {
             RegistryOp::SessionDel(session) => {
                 let old = self.sessions.remove(session);
                 old.ok_or(RegistryError::Missing)?;
+                self.assigned.remove(session);
+            }
+            RegistryOp::SessionAssigned(session) => {
+                self.label(*session).ok_or(RegistryError::Missing)?;
+                self.assigned.insert(*session);
             }
         }
         self.seq = entry.seq;

@@ -171,7 +171,7 @@ impl State {
     /// Returns where the user last was in a file.
     #[must_use]
     pub fn place_in(&self, path: &str) -> Option<Place> {
-        let top = self.buffer(self.buffer_of(ViewId::Top)?)?;
+        let top = self.top_row()?;
         FILE_PLACE.at(PathDigest::of(path)).get(top)
     }
 

@@ -6,6 +6,7 @@ use alloc::vec::Vec;
 use serde::{Deserialize, Serialize};
 
 use crate::ids::{BufferId, SessionId, Version};
+use crate::model::card::{GrantAnswer, Terms};
 use crate::text::Span;
 
 /// Which session a connection means.
@@ -40,6 +41,15 @@ pub enum ToolOrder {
     Deny(String),
     /// Lists what tools ask for, and what was said to it.
     Grants,
+    /// Answers a request that the user has seen. It fails with `ChangedOnDisk` if the tool now has
+    /// other terms.
+    Answer {
+        tool: String,
+        terms: Terms,
+        answer: GrantAnswer,
+    },
+    /// Grants the tools that format or tidy a file when it is saved, or takes that back.
+    FormatOnSave(bool),
 }
 
 /// A command to run outside the editor.

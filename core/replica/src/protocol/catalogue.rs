@@ -7,6 +7,7 @@ use alloc::{format, vec};
 use serde::{Deserialize, Serialize};
 
 use super::typed::{Payload, answer_types};
+use crate::model::card::{PermissionRequest, Terms};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum CatalogueRequest {
@@ -23,6 +24,7 @@ answer_types! {
 }
 
 impl Payload for Listing {}
+impl Payload for PermissionRequest {}
 
 /// Also the output of `apex tool search --json`. Every text is one printable line.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -40,10 +42,16 @@ pub struct ListedTool {
     pub summary: String,
     pub origin: String,
     pub permissions: Vec<String>,
+    /// Whether any of them is optional.
+    pub has_optional: bool,
+    /// Stands for its file and its permissions. A tool that would take more asks again.
+    pub terms: Terms,
     pub keys: Vec<String>,
     /// The catalogue's version, if its file differs from the installed one.
     pub update: Option<String>,
     pub is_removable: bool,
+    /// The languages that it is for, or none if it is for all.
+    pub languages: Vec<String>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

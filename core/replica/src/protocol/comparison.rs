@@ -9,7 +9,8 @@ use serde::{Deserialize, Serialize};
 use super::history::ChangeId;
 use super::typed::{Payload, answer_types};
 use crate::ids::BufferId;
-use crate::model::comparison::{Description, Mode, Row};
+use crate::model::comparison::{Description, Mode};
+use crate::model::table::TableRow;
 use crate::text::name::quote;
 
 /// Stands for a file that one side lacks, as it does for git.
@@ -35,7 +36,7 @@ answer_types! {
     show: Show(show: Box<Show>) -> ();
     close: Close(name: String) -> ();
     pair: Pair(paths: [String; 2]) -> Pairing;
-    list_changes: ListChanges(author: String) -> Vec<Row>;
+    list_changes: ListChanges(author: String) -> Vec<TableRow>;
     show_change: ShowChange(id: ChangeId, of: BufferId, about: Box<Description>, mode: Mode) -> ();
 }
 
@@ -68,7 +69,7 @@ pub enum Content {
 pub enum Pairing {
     Files([String; 2]),
     /// The files that differ. Each id is two quoted paths.
-    Directories(Vec<Row>),
+    Directories(Vec<TableRow>),
 }
 
 /// Returns the path that a comparison of two paths is about.

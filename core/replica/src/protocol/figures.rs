@@ -36,6 +36,12 @@ pub enum RunState {
     Invalid,
     /// A file in a directory of tools that is not one.
     Ignored,
+    /// Its grammars or programs are being downloaded.
+    Installing,
+    /// Some of those could not be installed. The others are in use.
+    Incomplete,
+    /// It has only data, which is in use.
+    Ready,
 }
 
 impl RunState {
@@ -56,6 +62,9 @@ impl RunState {
             Self::Stopped => "stopped",
             Self::Invalid => "invalid",
             Self::Ignored => "ignored",
+            Self::Installing => "installing",
+            Self::Incomplete => "incomplete",
+            Self::Ready => "ready",
         }
     }
 
@@ -93,7 +102,7 @@ pub struct ToolInfo {
     /// What happened and what will happen next, in words.
     pub note: String,
     /// The roles that it has in some session.
-    pub roles: Vec<String>,
+    pub roles: Vec<HeldRole>,
     /// Starts after a failure.
     pub restarts: u64,
     /// Calls made into it.
@@ -104,6 +113,15 @@ pub struct ToolInfo {
     pub memory_len: u64,
     /// Per session: its attachment there and its cursor in entries.
     pub attachments: Vec<(SessionId, AttachmentId, u64)>,
+}
+
+/// A role that a tool has.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct HeldRole {
+    /// The role's name in manifests.
+    pub name: String,
+    /// The name for people, with the files and projects for which the tool has the role.
+    pub description: String,
 }
 
 /// What a tool uses, over all sessions.

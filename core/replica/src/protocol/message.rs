@@ -12,7 +12,7 @@ use super::feed::Delivery;
 use super::request::Request;
 use crate::bytes::Bytes;
 use crate::ids::{
-    AttachmentId, Incarnation, ProposalId, RequestId, Secret, Seq, SessionId, Shard, TermId,
+    AttachmentId, Epoch, Incarnation, ProposalId, RequestId, Secret, Seq, SessionId, Shard, TermId,
 };
 use crate::model::entry::{AttachmentKind, MetaOp};
 use crate::model::proposal::{Outcome, Proposal};
@@ -87,8 +87,8 @@ pub enum ClientMessage {
     },
     /// The client made a shard and leads it at epoch 1.
     CreateShard(Shard),
-    /// The client ended a shard that it leads.
-    DeleteShard(Shard),
+    /// The client deleted a shard while it held the lease at this epoch.
+    DeleteShard(Shard, Epoch),
     /// Asks for shards; all leasable ones if the list is empty. A tool names texts, which are
     /// never reclaimed for it.
     LeaseRequest {

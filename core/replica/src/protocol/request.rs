@@ -39,6 +39,7 @@ use crate::ids::{
     AttachmentId, BufferId, Epoch, ExecId, ProcessId, Seq, Shard, TermId, Version, WindowId,
 };
 use crate::model::access::Access;
+use crate::model::card::PermissionRequest;
 use crate::model::decoration::Diagnostic;
 use crate::model::entry::SaveCause;
 use crate::stored::history::LineEdit;
@@ -134,6 +135,8 @@ pub enum DaemonRequest {
     ToolLog(String),
     /// Grants, reloads, installs or removes a tool.
     ManageTool(ToolOrder),
+    /// Replies with what the named tool asks for, even if the user has answered before.
+    DescribeTool(String),
     /// Replies with one line for each trusted or denied project.
     ListTrust,
     /// Changes the trust of a project, and replies with a line that names its root.
@@ -195,6 +198,7 @@ answer_types! {
     tool_usage: ToolUsage -> Vec<ToolLoad>;
     tool_log: ToolLog(tool: String) -> Lines;
     manage_tool: ManageTool(order: ToolOrder) -> Lines;
+    describe_tool: DescribeTool(tool: String) -> PermissionRequest;
     list_trust: ListTrust -> Lines;
     set_project_trust:
         SetTrust { action: trust::Action, directory: String, is_explicit: bool } -> Lines;

@@ -17,7 +17,11 @@ use super::{ClientMessage, ServerMessage};
 use crate::dice::Dice;
 
 /// The hash of each protocol's schema. The row of a protocol that was released never changes.
-const SCHEMAS: &[(u16, &str)] = &[(3, "e50494ce90150993"), (4, "22869daf5f75a0a8")];
+const SCHEMAS: &[(u16, &str)] = &[
+    (3, "e50494ce90150993"),
+    (4, "22869daf5f75a0a8"),
+    (5, "10ef0c419753a801"),
+];
 /// Enough walks to reach every variant, which the test checks.
 const WALK_COUNT: usize = 20_000;
 /// Collections are empty below this depth, which ends the walk through a recursive type.

@@ -19,7 +19,7 @@ use crate::stored::InvalidEntry;
 pub const MAGIC: [u8; 8] = *b"\x00apex\x0e\r\n";
 /// The number of the protocol, which both sides must have. It rises with the first change to a
 /// message after a release, which a test notices. The last release has protocol 2.
-pub const PROTOCOL: u16 = 4;
+pub const PROTOCOL: u16 = 5;
 /// Most bytes of noise (a shell's start-up output) before the magic.
 pub const NOISE_LEN_MAX: usize = 64 << 10;
 

@@ -8,9 +8,6 @@ pub mod programs;
 
 use alloc::string::String;
 
-/// Follows the description of a permission that a tool can do without.
-pub const OPTIONAL_MARK: &str = " (optional)";
-
 /// The message for a request that is made while the daemon is unreachable. A tool may
 /// pass it on within its own.
 pub const OFFLINE: &str = "offline: this needs apexd; try again after reconnecting";
@@ -19,10 +16,4 @@ pub const OFFLINE: &str = "offline: this needs apexd; try again after reconnecti
 #[must_use]
 pub fn outlasting_outage(message: &str) -> String {
     message.replace(OFFLINE, "not done, because apexd was disconnected")
-}
-
-/// Returns whether a line of a tool's request is for a permission that it can do without.
-#[must_use]
-pub fn is_optional_permission(line: &str) -> bool {
-    line.contains(OPTIONAL_MARK)
 }

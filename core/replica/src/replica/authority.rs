@@ -300,9 +300,10 @@ impl Authority {
                     self.change_leases(now, |leases| leases.create_shard(now, from, shard));
                 out.extend(result.err().map(reject(vec![shard])));
             }
-            ClientMessage::DeleteShard(shard) => {
+            ClientMessage::DeleteShard(shard, epoch) => {
                 let has_forked = self.mirrors.has_forked(from);
-                let result = self.lease_change().delete_shard(from, shard, has_forked);
+                let mut leases = self.lease_change();
+                let result = leases.delete_shard(from, shard, epoch, has_forked);
                 out.extend(result.err().map(reject(vec![shard])));
             }
             ClientMessage::LeaseRequest { shards, steal } => {
@@ -535,7 +536,13 @@ impl Authority {
     fn route(&mut self, now: Millis, queue: Vec<Part>, out: &mut Vec<Output>) {
         let mut blocked = Blocked::default();
         for part in queue {
-            if self.gather_for_cause(&part) || self.gather(&part) || self.awaits_deferred(&part) {
+            // A resent proposal that is in the log needs no leader. If it waited for one, its
+            // author would be told at the deadline that it was not applied.
+            let waits_for_leases = !self.proposals.is_in_log(&part)
+                && (self.gather_for_cause(&part)
+                    || self.gather(&part)
+                    || self.awaits_deferred(&part));
+            if waits_for_leases {
                 blocked.add(&self.node, &part);
                 self.proposals.keep_queued(part);
                 continue;

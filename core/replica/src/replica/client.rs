@@ -381,7 +381,8 @@ impl Client {
         for shard in deleted {
             out.extend(self.outbox.last_edits(node, shard));
             self.outbox.remove(shard);
-            out.push(ClientMessage::DeleteShard(shard));
+            let epoch = node.log.epoch_at_deletion(shard).unwrap_or_default();
+            out.push(ClientMessage::DeleteShard(shard, epoch));
         }
         if node.trackers.renaming.has_queued() {
             self.delivery
@@ -496,7 +497,7 @@ impl Client {
         continuity: &Continuity,
     ) {
         let retained = retain_unsynced(&old, fresh);
-        let missed = missed.into_records(&old, fresh);
+        let missed = missed.into_records(&old, fresh, continuity.has_restarted);
         fresh.learn(&missed);
         self.shards.restart(&mut old, fresh, continuity);
         let mut reaches = BTreeMap::new();

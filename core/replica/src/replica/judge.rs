@@ -24,7 +24,7 @@ use crate::model::proposal::{Atomicity, Change, Landed, Outcome, Parts, Proposal
 use crate::model::records::{self, Setting};
 use crate::replica::node::refusals::refused;
 use crate::replica::node::{Node, NodeError};
-use crate::replica::undo::{self, Direction, formats};
+use crate::replica::undo::{self, Direction, formats, reactions};
 use crate::replica::windows::{self, Placement, comparisons, consoles, panels, sides, tags};
 use crate::replica::{buffers, rewriting, transcripts};
 use crate::sort::Gather;
@@ -253,7 +253,11 @@ fn apply_changes(
         return Ok((places_of(node, proposal), Vec::new()));
     }
     let versions = versions_before(node, proposal);
-    let group = group_of(node, proposal);
+    let joined = match proposal.reaction() {
+        Some((buffer, trigger)) => reactions::join(node, buffer, trigger)?,
+        None => None,
+    };
+    let group = joined.unwrap_or_else(|| group_of(node, proposal));
     if !strokes::apply(node, proposal, group)? {
         apply_edits(node, proposal, group)?;
     }
@@ -342,7 +346,7 @@ fn apply_change(
     follow_ups: &mut Vec<FollowUp>,
 ) -> Result<Landed, Refusal> {
     match change {
-        Change::Edit { buffer, .. } | Change::JoinGroup(buffer, _) => {
+        Change::Edit { buffer, .. } | Change::JoinGroup(buffer, _) | Change::ReactTo(buffer, _) => {
             Ok(result_for(node, Some(*buffer), None))
         }
         Change::Select { view, at } => {

@@ -15,6 +15,7 @@ mod naming;
 mod overtaken;
 mod private;
 mod proposing;
+mod reacting;
 mod recovering;
 mod rejoining;
 mod replaying;
@@ -425,6 +426,12 @@ impl World {
             self.authority.mark_some(&mut out);
         }
         self.deliver(out);
+    }
+
+    /// Like [`Self::receive`], for the deletion of a shard that the peer leads.
+    fn receive_deletion(&mut self, index: usize, shard: Shard) {
+        let epoch = self.log().lease(shard).unwrap().epoch;
+        self.receive(index, ClientMessage::DeleteShard(shard, epoch));
     }
 
     /// Like [`Self::receive`], but returns the outputs instead of delivering them.

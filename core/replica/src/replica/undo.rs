@@ -8,12 +8,13 @@ mod direction;
 pub mod discarding;
 pub(super) mod formats;
 mod inverses;
+pub(super) mod reactions;
 
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use self::authors::Author;
-pub use self::authors::continues_group;
+pub use self::authors::is_last_own_group;
 pub use self::direction::Direction;
 pub use self::formats::{mark_as_saved, reformat, set_in_group};
 use self::inverses::Inverse;
@@ -24,6 +25,7 @@ use crate::model::buffer::history::Standing;
 use crate::model::buffer::timeline::{Branch, Event, Kind, Place, Timeline};
 use crate::model::entry::BufferOp;
 use crate::model::proposal::Refusal;
+use crate::model::records::CONTINUES;
 use crate::replica::node::refusals::refused;
 use crate::replica::node::{Node, NodeError};
 
@@ -108,7 +110,39 @@ pub fn step(node: &mut Node, view: ViewId, direction: Direction) -> Result<Undon
     })
 }
 
+/// Steps over the next group, and over those that a tool's reaction has linked to it. Returns the
+/// result for the last one.
 pub fn try_step(node: &mut Node, view: ViewId, direction: Direction) -> Result<Stepped, NodeError> {
+    let id = node.buffer_of(view)?;
+    loop {
+        let stepped = step_over_group(node, view, direction)?;
+        let passed = match &stepped {
+            // The caller must hear of every buffer that has not followed.
+            Stepped::Done { undone, .. }
+                if undone.diverged.is_empty() && undone.elsewhere.is_empty() =>
+            {
+                undone.group
+            }
+            Stepped::Done { .. } | Stepped::OnlyOthers | Stepped::Blocked { .. } => None,
+        };
+        let buffer = node.existing(id)?;
+        let has_links = CONTINUES.members(buffer).next().is_some();
+        let is_linked = passed.filter(|_| has_links).is_some_and(|passed| {
+            next_group(node, id, direction)
+                .filter(|next| *next != passed)
+                .is_some_and(|next| reactions::are_linked(buffer, passed, next, direction))
+        });
+        if !is_linked {
+            return Ok(stepped);
+        }
+    }
+}
+
+fn step_over_group(
+    node: &mut Node,
+    view: ViewId,
+    direction: Direction,
+) -> Result<Stepped, NodeError> {
     let asked = node.buffer_of(view)?;
     let author = own_author(node);
     let mut undone = Undone {

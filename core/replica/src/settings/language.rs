@@ -7,8 +7,6 @@ mod property;
 
 mod builtin;
 
-mod table;
-
 mod index;
 
 mod catalog;

@@ -7,8 +7,9 @@ use core::cmp::Reverse;
 
 use crate::ids::ViewId;
 use crate::model::buffer::Buffer;
+use crate::model::card::Profile;
 use crate::model::meta::Meta;
-use crate::model::records::{self, PathDigest, TOOL_ROLE};
+use crate::model::records::{self, PathDigest, TOOL_PROFILE};
 use crate::model::state::State;
 use crate::model::tool::{Coverage, Specificity, ToolRole};
 use crate::settings::BufferSettings;
@@ -115,24 +116,25 @@ impl<'a> Site<'a> {
     /// Returns whether a tool provides roles, but has none of them here.
     #[must_use]
     pub fn excludes(&self, tool: &str) -> bool {
-        has_roles(self.meta, tool)
-            && roles_of(self.meta, tool).all(|role| self.holder(role) != Some(tool))
+        let roles = profile(self.meta, tool).roles;
+        let is_held = |(role, _): &(ToolRole, _)| self.holder(*role) == Some(tool);
+        !roles.is_empty() && !roles.iter().any(is_held)
     }
 
     /// Ranks a tool for the work of a role, or for other work by the best of its roles. Returns
     /// `None` if it is meant for other sites.
     #[must_use]
     pub fn rank(&self, tool: &str, role: Option<ToolRole>) -> Option<Rank> {
-        let mut claims = TOOL_ROLE
-            .members(self.meta)
-            .filter(|((own, name), _)| *name == tool && role.is_none_or(|role| role == *own))
-            .map(|((own, _), coverage)| self.rank_of_provider(tool, own, &coverage))
+        let profile = profile(self.meta, tool);
+        let mut claims = (profile.roles.iter())
+            .filter(|(own, _)| role.is_none_or(|role| role == *own))
+            .map(|(own, coverage)| self.rank_of_provider(tool, *own, coverage))
             .peekable();
         if claims.peek().is_some() {
             return claims.max().flatten();
         }
 
-        let mut rank = self.rank_by_coverage(tool, &coverage_of(self.meta, tool))?;
+        let mut rank = self.rank_by_coverage(tool, &coverage_of(&profile))?;
         if role.is_some_and(|role| self.setting(role) == Some(tool)) {
             rank.choice = Choice::Setting;
         }
@@ -142,7 +144,7 @@ impl<'a> Site<'a> {
     /// Returns whether this site would start a tool, which may serve only some languages.
     #[must_use]
     pub fn starts(&self, tool: &str) -> bool {
-        self.is_covered_by(&coverage_of(self.meta, tool))
+        self.is_covered_by(&coverage_of(&profile(self.meta, tool)))
     }
 
     fn rank_of_provider(
@@ -235,44 +237,44 @@ impl Rank {
     }
 }
 
-/// Returns the enabled tools that provide a role anywhere, by name.
-pub fn providers(meta: &Meta, role: ToolRole) -> impl Iterator<Item = (&str, Coverage<'_>)> {
-    let all = TOOL_ROLE.members(meta);
-    all.filter_map(move |((own, tool), coverage)| (own == role).then_some((tool, coverage)))
+/// Returns the profile of a tool. One that is not installed has an empty one.
+#[must_use]
+pub fn profile<'a>(meta: &'a Meta, tool: &str) -> Profile<'a> {
+    TOOL_PROFILE.at(tool).get(meta).unwrap_or_default()
 }
 
-/// Returns the roles that an enabled tool provides anywhere.
-pub fn roles_of(meta: &Meta, tool: &str) -> impl Iterator<Item = ToolRole> {
-    let all = TOOL_ROLE.members(meta);
-    all.filter_map(move |((role, name), _)| (name == tool).then_some(role))
+/// Returns the enabled tools that provide a role anywhere, by name.
+pub fn providers(meta: &Meta, role: ToolRole) -> impl Iterator<Item = (&str, Coverage<'_>)> {
+    let all = TOOL_PROFILE.members(meta);
+    all.filter_map(move |(tool, profile)| Some((tool, profile.into_coverage(role)?)))
 }
 
 #[must_use]
 pub fn provides(meta: &Meta, tool: &str, role: ToolRole) -> bool {
-    TOOL_ROLE.at((role, tool)).get(meta).is_some()
+    profile(meta, tool).into_coverage(role).is_some()
 }
 
 #[must_use]
 pub fn has_roles(meta: &Meta, tool: &str) -> bool {
-    roles_of(meta, tool).next().is_some()
+    !profile(meta, tool).roles.is_empty()
 }
 
 #[must_use]
 pub fn is_bundled(meta: &Meta, tool: &str) -> bool {
-    records::BUNDLED_TOOL.at(tool).get(meta).is_some()
+    profile(meta, tool).is_bundled
 }
 
 /// Returns whether a tool does one of the editor's standard jobs.
 #[must_use]
 pub fn is_standard(meta: &Meta, tool: &str) -> bool {
-    is_bundled(meta, tool) || has_roles(meta, tool)
+    let profile = profile(meta, tool);
+    profile.is_bundled || !profile.roles.is_empty()
 }
 
 /// Returns where a tool runs at all.
-fn coverage_of<'a>(meta: &'a Meta, tool: &str) -> Coverage<'a> {
-    let languages = records::DECLARED_LANGUAGES.at(tool).get(meta);
+fn coverage_of<'a>(profile: &Profile<'a>) -> Coverage<'a> {
     Coverage {
-        languages: languages.unwrap_or_default(),
+        languages: profile.languages.clone(),
         ..Coverage::default()
     }
 }

@@ -20,6 +20,10 @@ pub enum Warning {
     Compiling,
     /// Several projects share the session.
     SharedSession,
+    /// A tool's file cannot run.
+    BrokenTool,
+    /// A package is on offer or being installed, or its installation has ended.
+    Package,
 }
 
 impl Warning {
@@ -31,6 +35,8 @@ impl Warning {
             Self::ProjectSettings => (".apex/settings.toml: ", ""),
             Self::History => ("file history: ", ""),
             Self::Compiling => ("compiling tools for their first use: ", ""),
+            Self::BrokenTool => ("cannot load the tool ", ""),
+            Self::Package => ("package ", ""),
             Self::SharedSession => (
                 "several projects share this session: ",
                 "; run `Separate` to give each its own",

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::mpsc::SyncSender;
 
-use apex_replica::ids::{ConnectionId, Millis, SessionId, Version, WindowId};
+use apex_replica::ids::{AttachmentId, ConnectionId, Millis, SessionId, Version, WindowId};
 use apex_replica::journal::Checkpoint;
 use apex_replica::model::state::State;
 use apex_replica::protocol::request::Request;
@@ -40,6 +40,10 @@ pub enum Input {
     Follow(Option<u64>),
     /// A tool's thread needs the whole state, which includes private buffers.
     State(SyncSender<State>),
+    /// The tool on this connection is in a long call.
+    LongCallBegan(ConnectionId, LongCall),
+    /// That call is over, with an exit code like a program's.
+    LongCallEnded(ConnectionId, i32),
     Status(oneshot::Sender<Status>),
     /// Asks what stopping the daemon would lose.
     Stakes(oneshot::Sender<Stakes>),
@@ -58,6 +62,18 @@ pub enum Input {
     /// Another session has taken these windows, with their texts at these versions.
     Surrender(Vec<(WindowId, Version)>),
     Stop(Stop),
+}
+
+/// A call into a tool that works on a command, and lasts long enough to be listed like a program.
+#[derive(Debug)]
+pub struct LongCall {
+    /// The command's name, without its arguments, which may be private.
+    pub name: String,
+    pub asked_by: AttachmentId,
+    /// Whether a script waits for the command, so that its exit cancels the call.
+    pub is_for_script: bool,
+    /// Makes the tool host abandon the call.
+    pub cancel: oneshot::Sender<()>,
 }
 
 /// The old and the new path of a file or directory.

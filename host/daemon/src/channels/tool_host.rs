@@ -13,7 +13,7 @@ use std::sync::Arc;
 
 use apex_replica::ids::{ConnectionId, SessionId};
 use apex_replica::log::SharedRecord;
-use apex_replica::model::meta::Grant;
+use apex_replica::model::card::PermissionRequest;
 use apex_replica::model::state::State;
 use apex_replica::protocol::{Answer, ErrorMessage, ServerMessage, ToolInfo, ToolLoad, ToolOrder};
 use apex_replica::stored::Mark;
@@ -44,6 +44,8 @@ pub struct ToolConfig {
     pub starts_dir: PathBuf,
     /// Where a tool's own files may live (`$XDG_DATA_HOME/apex/tool`).
     pub data_dir: PathBuf,
+    /// Where the grammars and programs of packages are installed (`$XDG_DATA_HOME/apex/packages`).
+    pub packages_dir: PathBuf,
     /// First wait before a tool that ended is started again, in milliseconds; it doubles each time.
     pub restart_wait_ms: u64,
 }
@@ -90,6 +92,13 @@ pub enum ToolHostMessage {
         order: ToolOrder,
         /// Receives `Done` or `Lines`.
         reply: oneshot::Sender<Result<Answer, ErrorMessage>>,
+    },
+    /// Asks what a tool wants.
+    Describe {
+        /// The tool's name.
+        tool: String,
+        /// Receives its request.
+        reply: oneshot::Sender<Result<PermissionRequest, ErrorMessage>>,
     },
     /// Asks for the list of tools.
     List {
@@ -152,21 +161,46 @@ pub struct SessionRecords {
 #[derive(Clone, Debug)]
 pub struct ToolHandle {
     sender: mpsc::UnboundedSender<ToolHostMessage>,
-    grants: watch::Sender<Grants>,
     /// Notifies running tools that the trust of a project changed.
     pub trust_changes: watch::Sender<()>,
-    /// The records that describe the tools. A change is announced through `grants`.
-    pub keys: watch::Sender<BTreeMap<String, String>>,
-    /// The descriptions of the tools that wait for a grant, announced likewise.
-    pub details: watch::Sender<BTreeMap<String, String>>,
-    /// The granted tools that are being compiled, announced likewise.
-    pub compiling: watch::Sender<Vec<String>>,
-    /// Those of them for which a command has waited. They are compiled first.
+    /// The tool host updates it, and every session watches it.
+    pub inventory: watch::Sender<Arc<Inventory>>,
+    /// The tools for which a command has waited. They are compiled first.
     pub awaited: watch::Sender<BTreeSet<String>>,
 }
 
-/// Each tool's requested permissions and the user's decision, once the tools have been found.
-pub type Grants = Option<Arc<BTreeMap<String, Grant>>>;
+/// The installed tools, as sessions know them.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub struct Inventory {
+    /// The key and the text of each tool's card, or `None` until the tools have been found.
+    pub cards: Option<BTreeMap<String, String>>,
+    /// The granted tools that are being compiled.
+    pub compiling: Vec<String>,
+    /// The key and the text of each record that the granted packages add.
+    pub packaged: BTreeMap<String, String>,
+    pub notices: Vec<PackageNotice>,
+}
+
+/// The offer of a package, or the state of its installation.
+#[derive(Debug, PartialEq, Eq)]
+pub struct PackageNotice {
+    /// The only session that gets it, if it is not for all.
+    pub session: Option<SessionId>,
+    pub is_warning: bool,
+    /// It starts with the package's name.
+    pub text: String,
+}
+
+impl Inventory {
+    /// Returns the inventory of a daemon without tools, for which no command has to wait.
+    #[must_use]
+    pub fn empty() -> Arc<Self> {
+        Arc::new(Self {
+            cards: Some(BTreeMap::new()),
+            ..Self::default()
+        })
+    }
+}
 
 impl ToolHandle {
     /// Returns a handle, and the queue for the tool host to read.
@@ -175,11 +209,8 @@ impl ToolHandle {
         let (sender, receiver) = mpsc::unbounded_channel();
         let handle = Self {
             sender,
-            grants: watch::Sender::new(None),
             trust_changes: watch::Sender::new(()),
-            keys: watch::Sender::default(),
-            details: watch::Sender::default(),
-            compiling: watch::Sender::default(),
+            inventory: watch::Sender::new(Inventory::empty()),
             awaited: watch::Sender::default(),
         };
         (handle, receiver)
@@ -188,12 +219,6 @@ impl ToolHandle {
     /// Queues a message.
     pub fn send(&self, message: ToolHostMessage) {
         drop(self.sender.send(message));
-    }
-
-    /// Returns the grants, which the tool host updates and every session watches.
-    #[must_use]
-    pub const fn grants(&self) -> &watch::Sender<Grants> {
-        &self.grants
     }
 
     /// Returns the queue's own sender.

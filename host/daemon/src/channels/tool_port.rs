@@ -13,7 +13,7 @@ use apex_replica::protocol::request::Request;
 use apex_replica::timeouts::Deadline;
 
 use super::reply::{Peer, Reply};
-use super::session::{Input, SessionHandle};
+use super::session::{Input, LongCall, SessionHandle};
 use super::session_link::SessionLink;
 
 /// Distinguishes the ids of these requests from those of the tool's protocol messages.
@@ -76,6 +76,19 @@ impl ToolPort {
         receiver
             .recv_timeout(Deadline::Answer.scale_duration(STATE_TIMEOUT))
             .ok()
+    }
+
+    /// Lists the tool's current call among the running commands, where `Kill` finds it.
+    pub fn begin_long_call(&self, call: LongCall) {
+        if let Some(session) = &self.session {
+            session.post(Input::LongCallBegan(self.connection, call));
+        }
+    }
+
+    pub fn end_long_call(&self, code: i32) {
+        if let Some(session) = &self.session {
+            session.post(Input::LongCallEnded(self.connection, code));
+        }
     }
 
     fn send(&self, id: RequestId, request: Request) {

@@ -164,6 +164,7 @@ impl Daemon {
         tokio::pin!(shutdown);
         let mut occupancies = self.handle.occupancies.subscribe();
         loop {
+            self.sessions.announce_assigned(self.roots.keys().copied());
             self.store_roots().await;
             self.neighbours.update(&occupancies.borrow_and_update());
             self.neighbours.publish(&self.sessions, &self.roots);
@@ -354,6 +355,10 @@ impl Daemon {
             DaemonRequest::Catalogue(request) => {
                 answer_later(reply, catalogue::answer(request, tools));
             }
+            DaemonRequest::DescribeTool(tool) => answer_later(reply, async move {
+                let request = tools.ask(|reply| ToolHostMessage::Describe { tool, reply });
+                TypedDaemonRequest::describe_tool().encode(&request.await.ok_or_else(no_tools)??)
+            }),
             DaemonRequest::ManageTool(order) => answer_later(reply, async move {
                 let answer = tools.ask(|reply| ToolHostMessage::Order { order, reply });
                 answer.await.ok_or_else(no_tools)?

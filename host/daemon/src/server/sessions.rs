@@ -171,6 +171,15 @@ impl Sessions {
         }
     }
 
+    /// Tells the subscribers about those sessions of projects that they do not know as such.
+    pub(super) fn announce_assigned(&mut self, all: impl Iterator<Item = SessionId>) {
+        for session in all {
+            if self.exists(session) && !self.registry.is_assigned(session) {
+                self.record(RegistryOp::SessionAssigned(session));
+            }
+        }
+    }
+
     pub(super) fn subscribe(&mut self, reply: Reply) {
         self.prune();
         reply.send_event(Event::Sessions(self.registry.clone()));

@@ -2,38 +2,24 @@
 //! its tools stopped while nobody uses it.
 
 use apex_config::settings::{self, IDLE_SECONDS};
-use apex_replica::ids::{ConnectionId, Millis, ViewId};
-use apex_replica::model::entry::AttachmentKind;
-use apex_replica::model::meta::Meta;
+use apex_replica::ids::{Millis, ViewId};
 use apex_replica::model::proposal::Change;
-use apex_replica::model::records::{DECLARED_LANGUAGES, TOOL_STANDING, TOOL_STARTED, USER_PROJECT};
-use apex_replica::model::tool::Standing;
-use apex_replica::protocol::ClientMessage;
+use apex_replica::model::records::USER_PROJECT;
 use apex_replica::stored::warning::Warning;
 use apex_replica::text::name;
-use apex_replica::timeouts::Deadline;
 
 use super::context::{Context, Then};
 use super::services::tools::Tools;
-
-/// The longest that a script waits for the tools to return, in case one cannot start.
-const RETURN_MS: u64 = 2_000;
 
 #[derive(Debug)]
 pub(super) struct Assignment {
     /// Whether the session is that of a project.
     pub(super) is_assigned: bool,
     usage: Usage,
-    /// The `Hello` of each script that waits for the tools to return.
-    early_scripts: Vec<(ConnectionId, ClientMessage)>,
 }
 
 #[derive(Clone, Copy, Debug)]
 enum Usage {
-    /// The tools are starting again.
-    Returning {
-        until: Millis,
-    },
     InUse,
     /// The tool host is told at this time, and again at intervals in case a tool was at work.
     Unused {
@@ -46,31 +32,6 @@ impl Assignment {
         Self {
             is_assigned,
             usage: Usage::InUse,
-            early_scripts: Vec::new(),
-        }
-    }
-
-    /// Takes a script's `Hello` while the tools return, and gives any other message back. The
-    /// script may save at once, and its file must be formatted as if the tools had never stopped.
-    pub(super) fn admit(
-        &mut self,
-        connection: ConnectionId,
-        message: ClientMessage,
-    ) -> Option<ClientMessage> {
-        let is_script =
-            matches!(&message, ClientMessage::Hello(hello) if hello.kind != AttachmentKind::Ui);
-        if is_script && matches!(self.usage, Usage::Returning { .. }) {
-            self.early_scripts.push((connection, message));
-            return None;
-        }
-        Some(message)
-    }
-
-    /// Returns a `Hello` that need wait no longer.
-    pub(super) fn release(&mut self) -> Option<(ConnectionId, ClientMessage)> {
-        match self.usage {
-            Usage::Returning { .. } => None,
-            Usage::InUse | Usage::Unused { .. } => self.early_scripts.pop(),
         }
     }
 
@@ -97,24 +58,17 @@ impl Assignment {
     }
 
     /// Follows whether a client or a program of the user is at work in the session.
-    pub(super) fn advance(&mut self, ctx: &Context, tools: &mut Tools, is_in_use: bool) {
+    pub(super) fn advance(&mut self, ctx: &mut Context, tools: &Tools, is_in_use: bool) {
         if is_in_use {
-            if tools.resume() {
-                let until = ctx.now().after(Deadline::ToolCall.scale(RETURN_MS));
-                self.usage = Usage::Returning { until };
-            }
-            let is_returning = matches!(self.usage, Usage::Returning { until }
-                if ctx.now() < until && !have_tools_started(ctx.state().meta()));
-            if !is_returning {
-                self.usage = Usage::InUse;
-            }
+            tools.resume(ctx);
+            self.usage = Usage::InUse;
             return;
         }
 
         match self.usage {
-            Usage::Returning { .. } | Usage::InUse => {}
+            Usage::InUse => {}
             Usage::Unused { next_report } if next_report.is_some_and(|at| at <= ctx.now()) => {
-                tools.suspend();
+                tools.suspend(ctx);
             }
             Usage::Unused { .. } => return,
         }
@@ -124,7 +78,6 @@ impl Assignment {
 
     pub(super) const fn next_deadline(&self) -> Option<Millis> {
         match self.usage {
-            Usage::Returning { until } => Some(until),
             Usage::InUse => None,
             Usage::Unused { next_report } => next_report,
         }
@@ -137,17 +90,4 @@ impl Assignment {
         let seconds = chosen.or_else(|| settings::find(IDLE_SECONDS)?.default.parse().ok())?;
         (self.is_assigned && seconds > 0).then(|| u64::from(seconds) * 1000)
     }
-}
-
-/// A tool for some languages does not count, because the session may not need it.
-fn have_tools_started(meta: &Meta) -> bool {
-    TOOL_STANDING
-        .members(meta)
-        .all(|(tool, standing)| match standing {
-            Standing::Enabled { launch, .. } => {
-                TOOL_STARTED.at(tool).get(meta) == Some(launch)
-                    || DECLARED_LANGUAGES.at(tool).get(meta).is_some()
-            }
-            _ => true,
-        })
 }

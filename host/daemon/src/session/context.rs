@@ -43,6 +43,14 @@ pub(super) enum Then {
     Compare(Reply, Vec<BufferId>),
 }
 
+/// The state of the session, as the tool host was last told it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum InToolHost {
+    Unknown,
+    Used,
+    Unused,
+}
+
 #[derive(Debug)]
 pub(super) struct Context {
     pub(super) authority: Authority,
@@ -55,6 +63,7 @@ pub(super) struct Context {
     pub(super) environments: Environments,
     /// The buffers of comparisons, which are unloaded when they have no window.
     pub(super) compared: BTreeSet<BufferId>,
+    pub(super) in_tool_host: InToolHost,
     /// The tools that are being compiled for their first use.
     pub(super) compiling: Vec<String>,
     /// Tells the tool host for which of them a script or a user is waiting.
@@ -72,6 +81,7 @@ impl Context {
             clock,
             environments: Environments::default(),
             compared: BTreeSet::new(),
+            in_tool_host: InToolHost::Unknown,
             compiling: Vec::new(),
             awaited_tools: watch::Sender::default(),
             proposals: BTreeMap::new(),

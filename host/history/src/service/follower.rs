@@ -111,6 +111,7 @@ impl Follower {
         out: &mut Vec<Update>,
     ) -> bool {
         self.tick(at.time_ms, out);
+        let is_reaction = self.is_reaction(op, at);
         let status = self.prepare(op, at, out);
         let name = self.buffer.name().to_owned();
         let digest = self.buffer.saved().map(|saved| saved.digest);
@@ -120,7 +121,9 @@ impl Follower {
         if let Some(status) = status {
             self.status = status;
             self.changed_ms = at.time_ms;
-            at.author.clone_into(&mut self.author);
+            if !is_reaction {
+                at.author.clone_into(&mut self.author);
+            }
             self.run.get_or_insert((at.time_ms, 0));
         }
         if name != self.buffer.name() {
@@ -136,14 +139,31 @@ impl Follower {
             }
             BufferOp::Saved(saved) if at.is_recovery => self.recover_save(saved, out),
             BufferOp::Setting { key, .. } if key == BLANK_CONTENT.key() => self.keep_displaced(out),
-            // Beside another author, an Undo is an ordinary edit that this record follows.
-            BufferOp::Setting {
-                key,
-                value: Some(_),
-            } if UNDOES.parameter(key).is_some() => self.keep_displaced(out),
+            _ if self.completes_inverse(op) => self.keep_displaced(out),
             _ => {}
         }
         true
+    }
+
+    /// Returns whether an applied operation makes an edit known as an Undo beside another author.
+    /// A record says so, which precedes the edit, but follows it in stored journals.
+    fn completes_inverse(&self, op: &BufferOp) -> bool {
+        let group = match op {
+            BufferOp::Edit { group, .. } => *group,
+            BufferOp::Setting { key, .. } => UNDOES.parameter(key),
+            _ => None,
+        };
+        group.is_some_and(|group| {
+            self.buffer.undo_group() == Some(group) && UNDOES.at(group).get(&self.buffer).is_some()
+        })
+    }
+
+    /// Returns whether an operation is a tool's reaction in the user's undo step. It counts as the
+    /// user's, or each key would make two versions.
+    fn is_reaction(&self, op: &BufferOp, at: &Arrival<'_>) -> bool {
+        let is_in_last_group = matches!(op, BufferOp::Edit { group: Some(group), .. }
+            if self.buffer.undo_group() == Some(*group));
+        is_in_last_group && !at.author.is_agent() && !self.author.is_agent()
     }
 
     /// Keeps the text that an operation replaces. Returns the next text's status, if there is one.
@@ -180,8 +200,8 @@ impl Follower {
                 }
                 let removed: u64 = splices.iter().map(|splice| splice.at.len()).sum();
                 let is_large = removed >= self.buffer.text().len().clamp(2, REMOVED_COUNT_MIN);
-                let is_due =
-                    is_large || *at.author != self.author || (is_new_group && at.is_stepwise);
+                let is_new_author = *at.author != self.author && !self.is_reaction(op, at);
+                let is_due = is_large || is_new_author || (is_new_group && at.is_stepwise);
                 let (_, count) = self.run.get_or_insert((at.time_ms, 0));
                 // Taking back an agent's work relies on versions that never mix it with others'.
                 let is_handover = at.author.is_agent() != self.author.is_agent();

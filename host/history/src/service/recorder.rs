@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use apex_config::settings::{KEYS, VIM_KEYS};
-use apex_replica::ids::{AttachmentId, BufferId, Place, SERVER, Seq, Shard, ViewId};
+use apex_replica::ids::{AttachmentId, BufferId, Place, SERVER, Seq, Shard};
 use apex_replica::journal::Item;
 use apex_replica::log::{Record, SharedRecord};
 use apex_replica::model::buffer::Buffer;
@@ -96,7 +96,7 @@ impl Recorder {
         self.limits = meta.limits;
         self.has_vim_keys = meta.settings.get(KEYS).is_some_and(|it| it == VIM_KEYS);
         // A UI can have vim keys without the setting.
-        let top = state.buffer_of(ViewId::Top).and_then(|id| state.buffer(id));
+        let top = state.top_row();
         self.has_vim_keys |= top.is_some_and(|it| VIM_MEMORY.members(it).next().is_some());
         let secrets = SECRET_BUFFER.members(meta).map(|(id, _)| id);
         self.secrets

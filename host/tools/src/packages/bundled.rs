@@ -4,9 +4,10 @@
 //! as bundled only if it is identical to the copy installed with the running daemon: anyone who can
 //! replace that copy can replace the daemon too.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::sync::OnceLock;
+use std::sync::{LazyLock, OnceLock};
 
 use super::manifest::Manifest;
 use super::receipts::Receipts;
@@ -42,6 +43,10 @@ pub(crate) static RECEIPTS: OnceLock<Receipts> = OnceLock::new();
 
 /// Returns whether a component, given by its manifest and hash, ships with this daemon.
 pub(super) fn is_bundled(manifest: &Manifest, sha256: &str) -> bool {
+    if !is_in_history(&manifest.id) {
+        return false;
+    }
+
     let name = manifest.id.strip_prefix("org.apex.");
     let (Some(name), Ok(daemon)) = (name, apex_sys::program::path()) else {
         return false;
@@ -54,18 +59,20 @@ pub(super) fn is_bundled(manifest: &Manifest, sha256: &str) -> bool {
                 .outline(&directory.join(format!("{name}.wasm")))
                 .is_ok_and(|(own, _)| own == sha256)
     };
-    is_in_history(&manifest.id) && directories(&daemon).iter().any(has_copy)
+    directories(&daemon).iter().any(has_copy)
 }
 
 /// Returns whether a file is the daemon's own copy of a bundled tool. It is not read.
 pub(super) fn is_original(manifest: &Manifest, path: &Path) -> bool {
+    let name = manifest.id.strip_prefix("org.apex.");
+    if !is_in_history(&manifest.id) || path.file_stem().and_then(|stem| stem.to_str()) != name {
+        return false;
+    }
+
     let (Some(parent), Ok(daemon)) = (path.parent(), apex_sys::program::path()) else {
         return false;
     };
-    let name = manifest.id.strip_prefix("org.apex.");
-    path.file_stem().and_then(|stem| stem.to_str()) == name
-        && directories(&daemon).iter().any(|it| is_same(it, parent))
-        && is_in_history(&manifest.id)
+    directories(&daemon).iter().any(|it| is_same(it, parent))
 }
 
 /// Returns what a component is granted before the user has answered, if anything.
@@ -145,8 +152,21 @@ pub(super) fn directories(daemon: &Path) -> Vec<PathBuf> {
     apex_sys::program::data_directories(daemon, "plugins")
 }
 
+/// Returns the daemon's own highlighter, in which the grammars of packages run. One from any other
+/// directory would get their permissions, although nobody granted it any.
+pub(crate) fn highlighter() -> Option<PathBuf> {
+    let directories = directories(&apex_sys::program::path().ok()?);
+    let mut paths = directories.iter().map(|it| it.join("syntax.wasm"));
+    paths.find(|path| path.is_file())
+}
+
 fn is_in_history(id: &str) -> bool {
-    HISTORY.contains(&format!("\nid = \"{id}\"\n"))
+    // Each change to the list of tools asks about all of them.
+    static IDS: LazyLock<BTreeSet<&str>> = LazyLock::new(|| {
+        let id_in = |line: &'static str| line.strip_prefix("id = \"")?.strip_suffix('"');
+        HISTORY.lines().filter_map(id_in).collect()
+    });
+    IDS.contains(id)
 }
 
 fn history() -> impl Iterator<Item = Manifest> {

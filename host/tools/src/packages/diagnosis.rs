@@ -2,7 +2,7 @@
 
 use wasmparser::{BinaryReader, ImportSectionReader};
 
-use super::sections::{self, COMPONENT_EXPORTS, MODULE_IMPORTS};
+use super::sections::{self, COMPONENT_EXPORTS, COMPONENT_IMPORTS, MODULE_IMPORTS};
 use crate::interface::NEWEST;
 use crate::log::visible;
 
@@ -57,17 +57,38 @@ fn foreign_import(module: &[u8]) -> Option<String> {
 
 fn check_component(file: &[u8]) -> Result<(), String> {
     let exports = |name: &str| sections::mentions(file, COMPONENT_EXPORTS, name.as_bytes());
-    if exports("apex:tool/") || exports("wasi:cli/run@0.2.") {
+    if exports("apex:tool/lifecycle@") && imports_wasi_0_3(file) {
+        return Err(
+            "it is a tool that imports WASI 0.3, which only filters can use; build it with the \
+             interfaces of WASI 0.2, for wasm32-wasip2"
+                .into(),
+        );
+    }
+    if exports("apex:tool/") || sections::exports_run(file) {
         return Ok(());
     }
 
     if exports("wasi:cli/run@") {
-        return Err("it needs a newer WASI than 0.2; build it for wasm32-wasip2".into());
+        return Err(
+            "it needs a draft of WASI, or a version after 0.3; build it for WASI 0.2 or 0.3, with \
+             current bindings"
+                .into(),
+        );
     }
     if exports("wasi:http/") {
         return Err("it is an HTTP server, not a tool or a program; use `wasmtime serve`".into());
     }
     Ok(())
+}
+
+fn imports_wasi_0_3(component: &[u8]) -> bool {
+    let imports = sections::of(component).filter(|section| section.id == COMPONENT_IMPORTS);
+    imports.map(|section| section.body).any(|body| {
+        memchr::memmem::find_iter(body, "wasi:").any(|start| {
+            let version = body[start..].split(|byte| *byte == b'@').nth(1);
+            version.is_some_and(|version| version.starts_with(b"0.3."))
+        })
+    })
 }
 
 /// Fails for a component that was built for a later release.
@@ -107,6 +128,11 @@ mod tests {
         [b"\0asm\x0d\0\x01\0\x0b", &*sized(export.as_bytes())].concat()
     }
 
+    fn tool_importing(name: &str) -> Vec<u8> {
+        let exports = component("apex:tool/lifecycle@1.5.0");
+        [&*exports, b"\x0a", &sized(name.as_bytes())].concat()
+    }
+
     #[test]
     fn each_kind_of_unusable_file_has_its_own_reason() {
         for (file, words) in [
@@ -117,12 +143,19 @@ mod tests {
                 "no `_start`",
             ),
             (module("apex:tool/desk@1.4.0", "run"), "component new"),
-            (component("wasi:cli/run@0.3.0"), "newer WASI"),
+            (component("wasi:cli/run@0.4.0"), "after 0.3"),
+            (component("wasi:cli/run@0.3.0-rc-2026-03-15"), "a draft"),
+            (tool_importing("wasi:cli/stdout@0.3.0"), "only filters"),
             (component("wasi:http/incoming-handler@0.2.0"), "HTTP server"),
         ] {
             let why = check(&sections::outline(&file)).unwrap_err();
             assert!(why.contains(words), "{why}");
         }
+        assert_eq!(check(&component("wasi:cli/run@0.3.0")), Ok(()));
+        assert_eq!(
+            check(&tool_importing("wasi:io/poll@0.2.3 a:b/c@0.3.0")),
+            Ok(())
+        );
         for name in WASI_MODULES {
             assert_eq!(check(&module(name, "_start")), Ok(()));
         }

@@ -12,17 +12,14 @@ use std::path::{Path, PathBuf};
 use super::sections::{self, COMPONENT_EXPORTS};
 use crate::permissions::programs;
 
-/// What a component that is a program exports, up to its version.
-const RUN: &[u8] = b"wasi:cli/run@0.2.";
-
 /// Returns whether bytes are a program: a component that can be run, or a module of WASI's first
 /// preview. What follows sessions is a tool, whatever else it can do.
 #[must_use]
 pub fn is_filter(bytes: &[u8]) -> bool {
-    let has = |id: u8, name: &[u8]| sections::mentions(bytes, id, name);
     match bytes {
         [0, b'a', b's', b'm', _, _, 1, 0, ..] => {
-            has(COMPONENT_EXPORTS, RUN) && !has(COMPONENT_EXPORTS, b"apex:tool/lifecycle@")
+            let is_tool = sections::mentions(bytes, COMPONENT_EXPORTS, b"apex:tool/lifecycle@");
+            sections::exports_run(bytes) && !is_tool
         }
         [0, b'a', b's', b'm', 1, 0, 0, 0, ..] => sections::exports_start(bytes),
         _ => false,
@@ -84,7 +81,7 @@ pub fn usage(name: &str) -> String {
 }
 
 /// Returns a path as one word of a shell.
-fn quoted(path: &Path) -> String {
+pub(super) fn quoted(path: &Path) -> String {
     format!("'{}'", path.to_string_lossy().replace('\'', r"'\''"))
 }
 
@@ -100,7 +97,9 @@ mod tests {
             [b"\0asm\x0d\0\x01\0\x00\x01x\x0b", &[len][..], exports].concat()
         };
         assert!(is_filter(&component(b"..wasi:cli/run@0.2.3..")));
-        let both = b"wasi:cli/run@0.2.3 apex:tool/lifecycle@1.5.0";
+        assert!(is_filter(&component(b"..wasi:cli/run@0.3.0..")));
+        assert!(!is_filter(&component(b"wasi:cli/run@0.3.0-rc-2026-03-15")));
+        let both = b"wasi:cli/run@0.2.3 apex:tool/lifecycle@1.6.0";
         assert!(!is_filter(&component(both)));
         assert!(!is_filter(&component(b"wasi:cli/stdin@0.2.3")));
         assert!(is_filter(b"\0asm\x01\0\0\0\x07\x09..\x06_start"));

@@ -14,6 +14,7 @@ use serde::{Deserialize, Serialize};
 use super::filters::is_filter;
 use super::manifest::Manifest;
 use super::package::Package;
+use super::packing::{self, is_manifest};
 use super::script::{self, is_script};
 use super::watch::{self, Contents};
 
@@ -134,6 +135,9 @@ impl Installed {
     pub(crate) fn path_of(&self, name: &str) -> PathBuf {
         let pin = self.pins().iter().find(|pin| pin.name == name);
         let is_script = match pin {
+            Some(pin) if pin.sha256.is_empty() && is_manifest(&pin.from) => {
+                return self.path_as(name, false).with_extension(packing::EXTENSION);
+            }
             Some(pin) if pin.address().is_none() => is_script(&pin.from),
             // An address need not tell.
             _ => !self.path_as(name, false).exists() && self.path_as(name, true).exists(),
@@ -177,7 +181,8 @@ impl Installed {
             sha256: contents.sha256,
             from: from.clone(),
         };
-        let has_file = !is_script(&from) && from.with_extension("toml").exists();
+        let is_packed = manifest.is_some_and(|manifest| !manifest.data.is_empty());
+        let has_file = !is_script(&from) && !is_packed && from.with_extension("toml").exists();
         let beside = contents.manifest.ok().filter(|_| has_file);
         self.store(pin.clone(), &contents.bytes, beside.as_deref())?;
         Ok((pin, package))
@@ -204,7 +209,10 @@ impl Installed {
         let component = self.path_as(&pin.name, script::is_source(bytes));
         let old = self.pins().iter().find(|old| old.name == pin.name);
         let old = old.map(|old| self.path_of(&old.name));
-        for replaced in old.iter().chain([&component]) {
+        for replaced in old
+            .iter()
+            .chain([&component, &component.with_extension("toml")])
+        {
             self.check_replaceable(replaced)?;
         }
         // The manifest comes first, so that the new component never has the old one.
@@ -215,14 +223,21 @@ impl Installed {
         if manifest.is_none() && !is_script(&component) {
             remove_file(component.with_extension("toml"))?;
         }
-        if let Some(other_kind) = old.filter(|old| *old != component) {
+        if let Some(other_kind) = old.filter(|old| *old != component && !is_manifest(old)) {
             remove_files(&other_kind)?;
         }
         self.pin(pin)
     }
 
-    /// Refuses a script that was written or edited in the directory, which may have no other copy.
+    /// Refuses a script or a package that was written or edited in the directory, which may have no
+    /// other copy.
     fn check_replaceable(&self, path: &Path) -> Result<(), InstallError> {
+        // apex itself installs a manifest with data only inside a component.
+        if !path.is_symlink() && packing::is_package(path) {
+            let why = "this package was written here; move or delete it yourself first";
+            return Err(InstallError::invalid(path, why));
+        }
+
         let is_copy = |file: Contents| self.pins().iter().any(|pin| pin.sha256 == file.sha256);
         let is_source = is_script(path) && path.exists() && !path.is_symlink();
         if is_source && !watch::read(path).is_ok_and(is_copy) {
@@ -248,8 +263,14 @@ impl Installed {
         let invalid = |why: &str| InstallError::invalid(component, why);
         let name = component
             .file_name()
-            .filter(|_| is_component(component) || is_script(component))
-            .ok_or_else(|| invalid("the file name must end in .wasm or .js"))?;
+            .filter(|_| {
+                is_component(component)
+                    || is_script(component)
+                    || watch::is_lone_manifest(component)
+            })
+            .ok_or_else(|| {
+                invalid("the file name must end in .wasm or .js, or be a package's manifest")
+            })?;
         if !component.is_file() {
             return Err(invalid("there is no such file; build it first"));
         }
@@ -262,7 +283,9 @@ impl Installed {
         let link = self.dir.join(name);
         let name = component.file_stem().unwrap_or_default().to_string_lossy();
         if self.lock.tools.iter().any(|tool| tool.name == name) {
-            self.check_replaceable(&self.path_of(&name))?;
+            for file in files_of(&self.path_of(&name)) {
+                self.check_replaceable(&file)?;
+            }
             remove_files(&self.path_of(&name))?;
             self.drop_previous(&name)?;
         }
@@ -294,7 +317,9 @@ impl Installed {
             return Err(InstallError::Unknown { name, dir });
         };
         let component = self.path_of(name);
-        self.check_replaceable(&component)?;
+        for file in files_of(&component) {
+            self.check_replaceable(&file)?;
+        }
         remove_files(&component)?;
         let pin = self.lock.tools.remove(index);
         self.write_lock()?;
@@ -317,22 +342,39 @@ pub(crate) fn pins_in(path: &Path) -> Result<Vec<Pin>, InstallError> {
     let invalid = |why: &str| unreadable(format!("invalid lock file: {why}; fix or remove it"));
     let text = fs::read_to_string(path).map_err(|error| unreadable(error.to_string()))?;
     let lock: Lock = toml::from_str(&text).map_err(|error| invalid(error.message()))?;
-    if let Some(Pin { name, .. }) = lock.tools.iter().find(|pin| pin.name.contains('/')) {
+    if let Some(Pin { name, .. }) = lock
+        .tools
+        .iter()
+        .find(|pin| pin.name.contains('/') || pin.name.trim_matches('.').is_empty())
+    {
         let why = format!("the name {name:?} leaves the plugin directory");
         return Err(invalid(&why));
     }
     Ok(lock.tools)
 }
 
-/// Returns a path itself. For a directory `NAME`, returns its only component, or else `NAME.js`.
+/// Returns a path itself. For a directory `NAME`, returns its only package with data, or else its
+/// only component, or else `NAME.js`.
 pub(crate) fn component_in(place: &Path) -> Result<PathBuf, InstallError> {
+    let with_component = |manifest: &Path| match manifest.with_extension("wasm") {
+        component if component.exists() => component,
+        _ => manifest.to_owned(),
+    };
     if !place.is_dir() {
-        return Ok(place.to_owned());
+        return Ok(if is_manifest(place) {
+            with_component(place)
+        } else {
+            place.to_owned()
+        });
     }
     let invalid = |why: &str| InstallError::invalid(place, why);
     let files = fs::read_dir(place).map_err(InstallError::io(place))?;
-    let paths = files.filter_map(|file| Some(file.ok()?.path()));
-    let mut found = paths.filter(|path| is_component(path));
+    let paths = Vec::from_iter(files.filter_map(|file| Some(file.ok()?.path())));
+    if let [manifest] = Vec::from_iter(paths.iter().filter(|it| packing::is_package(it)))[..] {
+        return Ok(with_component(manifest));
+    }
+
+    let mut found = paths.into_iter().filter(|path| is_component(path));
     let name = place.file_name().unwrap_or_default();
     let script = place.join(name).with_added_extension(script::EXTENSION);
     match (found.next(), found.next()) {
@@ -353,6 +395,8 @@ fn is_component(path: &Path) -> bool {
 fn extensions(tool: &Path) -> &'static [&'static str] {
     if is_script(tool) {
         &[script::EXTENSION]
+    } else if is_manifest(tool) {
+        &[packing::EXTENSION]
     } else {
         &["toml", "wasm"]
     }
@@ -360,8 +404,11 @@ fn extensions(tool: &Path) -> &'static [&'static str] {
 
 /// Removes the files of a tool, if they are there.
 fn remove_files(tool: &Path) -> Result<(), InstallError> {
-    let mut paths = extensions(tool).iter().map(|end| tool.with_extension(end));
-    paths.try_for_each(remove_file)
+    files_of(tool).into_iter().try_for_each(remove_file)
+}
+
+fn files_of(tool: &Path) -> Vec<PathBuf> {
+    Vec::from_iter(extensions(tool).iter().map(|end| tool.with_extension(end)))
 }
 
 fn remove_file(path: PathBuf) -> Result<(), InstallError> {

@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 
 use apex_config::keys::{KeyName, SHORTCUTS, SPECIAL};
-use apex_replica::model::records;
 use serde::Deserialize;
 
 const KEY_COUNT_MAX: usize = 64;
@@ -76,14 +75,6 @@ fn is_shortcut(mut name: &str) -> bool {
         )
 }
 
-/// Returns the record that tells UIs the keys of a manifest, if it has any.
-pub(crate) fn setting(tool: &str, keys: &BTreeMap<String, String>) -> Option<(String, String)> {
-    let bindings = keys
-        .iter()
-        .map(|(key, command)| (key.as_str(), command.trim()));
-    (!keys.is_empty()).then(|| records::TOOL_KEYS.at(tool).entry(bindings.collect()))
-}
-
 #[cfg(test)]
 mod tests {
     use crate::packages::manifest::Manifest;
@@ -93,10 +84,7 @@ mod tests {
         let manifest = |keys| format!("id = 'a.b'\nversion = '1'\nsummary = ''\n[keys]\n{keys}");
         let valid = manifest("Alt-- = 'Less'\nShift-F12 = 'Refs all'");
         let valid = Manifest::parse(&valid).unwrap().keys;
-        assert_eq!(
-            super::setting("a", &valid).unwrap().1,
-            "Alt-- Less\nShift-F12 Refs all"
-        );
+        assert_eq!(Vec::from_iter(valid.keys()), ["Alt--", "Shift-F12"]);
         for keys in [
             "a = 'X'",
             "Shift-Enter = 'X'",

@@ -52,7 +52,7 @@ impl PackageManager {
         lines.extend(Request::new(&package, &path, &self.grants_path, None).lines());
         if grants.status(&path, &package).is_granted() {
             lines.push("granted before".into());
-        } else if !package.manifest.wants.is_empty() {
+        } else if !package.manifest.wants.is_empty() || !package.manifest.data.is_empty() {
             lines.push(format!("`apex tool grant {name}` lets it run"));
         }
         Ok(lines)
@@ -86,7 +86,7 @@ impl PackageManager {
         let heading = format!("granted to {name}: {release}, sha256 {sha256}");
         let requested = manifest.wants.iter();
         let granted = requested.filter(|it| extent == Extent::All || !it.is_optional);
-        Ok(prompt::list(heading, granted))
+        Ok(manifest.list(heading, granted))
     }
 
     /// Stores an answer that the user has given before.

@@ -1,11 +1,17 @@
-//! A tool's manifest: `NAME.toml` beside `NAME.wasm`, or embedded in it.
+//! A tool's manifest: `NAME.toml`, alone or beside `NAME.wasm`, or embedded in that.
 //!
 //! Unknown keys and capabilities are errors, so that a typo cannot silently drop a permission.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::mem::take;
 
+use apex_replica::settings::conventions::Topic;
 use serde::Deserialize;
 
+use super::conventions::PackagedConvention;
+use super::data::{Data, Definition, Job, Keymap, Name, Properties};
+use super::grammar::{Grammar, InnerPath};
+use super::installs::Install;
 use super::program::{self, Uses};
 use super::roles::{self, Provision, Roles};
 use super::start::Triggers;
@@ -44,6 +50,7 @@ pub struct Manifest {
     pub(crate) scratch_len: u64,
     /// The names of the commands that any of its tables mentions.
     pub(crate) commands: BTreeSet<String>,
+    pub(crate) data: Data,
 }
 
 /// An invalid manifest.
@@ -113,9 +120,111 @@ struct File {
     roles: BTreeMap<String, Provision>,
     start: Option<Triggers>,
     program: Option<Uses>,
+    #[serde(default)]
+    language: BTreeMap<Name, Properties>,
+    #[serde(default)]
+    grammar: BTreeMap<Name, Grammar>,
+    #[serde(default)]
+    server: BTreeMap<Name, Definition>,
+    #[serde(default)]
+    formatter: BTreeMap<Name, Definition>,
+    #[serde(default)]
+    adapter: BTreeMap<Name, Definition>,
+    #[serde(default)]
+    builder: BTreeMap<Name, toml::Table>,
+    #[serde(default)]
+    errors: BTreeMap<Name, toml::Table>,
+    #[serde(default, rename = "formatter-sign")]
+    formatter_sign: BTreeMap<Name, toml::Table>,
+    #[serde(default)]
+    install: Vec<Install>,
+    #[serde(default)]
+    snippets: Vec<InnerPath>,
+    #[serde(default)]
+    themes: Vec<InnerPath>,
+    keymap: Option<Keymap>,
 }
 
 impl File {
+    /// Fills in the languages and limits that grammars stand for, and returns their permissions.
+    /// They run in the engine of the bundled highlighter, so they can do whatever that can.
+    fn expand_grammars(&mut self) -> Result<Vec<Permission>, String> {
+        const WANTS: [(Cap, &str, &str); 3] = [
+            (
+                Cap::Follow,
+                "buffer:*",
+                "parses and colours the visible files",
+            ),
+            (
+                Cap::Propose,
+                "buffer:*",
+                "changes the selection and the language setting",
+            ),
+            (Cap::Open, "*", "shows the definition that you pick"),
+        ];
+        if self.grammar.is_empty() {
+            return Ok(Vec::new());
+        }
+        if !self.want.is_empty() || self.start.is_some() || self.program.is_some() {
+            return Err("[grammar] takes the place of [[want]], [start] and [program]".into());
+        }
+
+        if self.languages.is_empty() {
+            self.languages
+                .extend(self.grammar.keys().map(|name| name.0.clone()));
+        }
+        let lacks_grammar = |name: &&String| !self.grammar.contains_key(&Name(name.to_lowercase()));
+        if let Some(name) = self.languages.iter().find(lacks_grammar) {
+            return Err(format!(
+                "`languages` has {name}, but there is no [grammar.{name}]"
+            ));
+        }
+
+        self.limits.call_ms.get_or_insert(limits::CALL_MS_MAX);
+        self.limits
+            .memory_mib
+            .get_or_insert(5 * limits::MEMORY_MIB_DEFAULT);
+        Ok(Vec::from(WANTS.map(|(cap, scope, reason)| Permission {
+            cap,
+            scope: scope.into(),
+            directory: String::new(),
+            reason: reason.into(),
+            is_optional: false,
+        })))
+    }
+
+    fn take_data(&mut self) -> Result<Data, String> {
+        let tables = [&mut self.server, &mut self.formatter, &mut self.adapter].map(take);
+        let definitions = Job::ALL.into_iter().zip(tables).flat_map(|(job, tables)| {
+            tables
+                .into_iter()
+                .map(move |(name, table)| ((job, name), table))
+        });
+
+        let mut conventions = Vec::new();
+        for (topic, tables) in [
+            (Topic::Builder, &self.builder),
+            (Topic::Errors, &self.errors),
+            (Topic::FormatterSign, &self.formatter_sign),
+        ] {
+            for (Name(name), table) in tables {
+                conventions.push(PackagedConvention::parse(topic, name.clone(), table)?);
+            }
+        }
+
+        let data = Data {
+            languages: take(&mut self.language),
+            grammars: take(&mut self.grammar),
+            definitions: definitions.collect(),
+            conventions,
+            installs: take(&mut self.install),
+            snippets: take(&mut self.snippets),
+            themes: take(&mut self.themes),
+            keymap: self.keymap.take(),
+        };
+        data.check().map(|()| data)
+    }
+
     /// Fills in the tables that `[program]` stands for, and returns its permissions.
     fn expand_program(&mut self) -> Result<Vec<Permission>, String> {
         let Some(uses) = &self.program else {
@@ -180,7 +289,9 @@ impl Manifest {
             return Err(ManifestError::TooMany);
         }
 
-        let mut wants = file.expand_program().map_err(ManifestError::Toml)?;
+        let mut wants = file.expand_grammars().map_err(ManifestError::Toml)?;
+        wants.extend(file.expand_program().map_err(ManifestError::Toml)?);
+        let data = file.take_data().map_err(ManifestError::Toml)?;
         for want in file.want {
             wants.push(permission(want.into_inner())?);
         }
@@ -233,7 +344,27 @@ impl Manifest {
             start: file.start,
             program: file.program,
             scratch_len: scratch_mib << 20,
+            data,
         })
+    }
+
+    /// Returns whether it has grammars, which take the place of a component.
+    pub(crate) fn has_grammars(&self) -> bool {
+        !self.data.grammars.is_empty()
+    }
+
+    /// Returns a heading, followed by an indented line for each thing that a grant allows.
+    pub(crate) fn list<'a>(
+        &self,
+        heading: String,
+        wants: impl IntoIterator<Item = &'a Permission>,
+    ) -> Vec<String> {
+        let mut lines = prompt::list(heading, wants);
+        lines.splice(
+            1..1,
+            self.data.describe().iter().map(|line| format!("  {line}")),
+        );
+        lines
     }
 
     /// Returns the requested capabilities, each once.

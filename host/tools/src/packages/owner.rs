@@ -9,6 +9,7 @@ use std::sync::{Arc, OnceLock};
 use super::bundled;
 use super::install::{Installed, Pin};
 use super::package::Package;
+use super::supplies::Supplies;
 use crate::hash::sha256;
 
 /// The most bytes of an id in a directory's name, which the file system limits.
@@ -21,6 +22,7 @@ pub(crate) struct Owner {
     pub(crate) package: Arc<Package>,
     /// The tool's file.
     pub(crate) path: PathBuf,
+    pub(crate) supplies: Supplies,
     origin: PathBuf,
     directory: OnceLock<PathBuf>,
 }
@@ -39,8 +41,13 @@ impl Owner {
             root: root.to_owned(),
             path: path.to_owned(),
             package,
+            supplies: Supplies::default(),
             directory: OnceLock::new(),
         }
+    }
+
+    pub(crate) fn supplied_by(self, supplies: Supplies) -> Self {
+        Self { supplies, ..self }
     }
 
     /// Returns the directory of the tool's values. This hashes a component that may be bundled.

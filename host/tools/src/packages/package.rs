@@ -1,4 +1,4 @@
-//! One version of a tool: a component or script with a valid manifest.
+//! One version of a tool: a component, a script or only data, with a valid manifest.
 
 use std::path::Path;
 use std::sync::Mutex;
@@ -8,7 +8,7 @@ use apex_daemon::lock::lock;
 use super::filters::is_filter;
 use super::manifest::Manifest;
 use super::watch::Contents;
-use super::{bundled, diagnosis};
+use super::{bundled, diagnosis, sections};
 use crate::permissions::capability::Permission;
 use crate::permissions::grants::{Applicant, Extent, GrantKey, Grants};
 
@@ -43,7 +43,40 @@ impl Package {
         if self.manifest.program.is_some() && !is_filter(bytes) {
             return Err("only a WASI command-line program can have [program]; remove it".into());
         }
+        if !self.manifest.data.is_empty() {
+            self.check_data(bytes)?;
+        }
         Ok(self)
+    }
+
+    fn check_data(&self, bytes: &[u8]) -> Result<(), &'static str> {
+        let manifest = &self.manifest;
+        let is_script = !bytes.starts_with(b"\0asm");
+        let lacks_code = sections::lacks_code(bytes);
+        let needs_code = !manifest.wants.is_empty()
+            || !manifest.commands.is_empty()
+            || !manifest.roles.is_empty();
+
+        if is_script && !manifest.data.files().is_empty() {
+            Err("a one-file tool cannot carry other files; move them to a package of their own")
+        } else if !is_script && sections::manifest(bytes) != Some(self.manifest_text.as_bytes()) {
+            Err("its manifest has data that the file lacks; run `apex tool pack` on it")
+        } else if manifest.has_grammars() && !lacks_code {
+            Err("a package has grammars or code, but not both; make two packages")
+        } else if lacks_code && needs_code && !manifest.has_grammars() {
+            Err(
+                "it has permissions or commands, but no code; put the .wasm file of its name \
+                 beside it",
+            )
+        } else {
+            Ok(())
+        }
+    }
+
+    /// Returns whether the file with these contents has nothing to run, not even a grammar.
+    pub(crate) fn is_only_data(&self, bytes: &[u8]) -> bool {
+        let manifest = &self.manifest;
+        !manifest.data.is_empty() && !manifest.has_grammars() && sections::lacks_code(bytes)
     }
 
     /// Returns whether it ships with the daemon. A yes is remembered, as it can take a hash.

@@ -4,8 +4,8 @@
 
 use std::collections::BTreeMap;
 
-use apex_commands::exec::absence::is_capitalized;
 use apex_commands::exec::is_reserved;
+use apex_commands::exec::route::is_capitalized;
 use apex_replica::model::tool::ToolRole;
 use serde::{Deserialize, Serialize};
 

@@ -2,11 +2,14 @@
 
 use std::path::Path;
 
+use apex_replica::model::card::Terms;
+
 use super::bundled;
 use super::grant_history::{self, Granted};
-use super::install::Installed;
+use super::install::{Installed, Pin};
 use super::manifest::Manifest;
 use super::package::Package;
+use crate::hash::sha256;
 use crate::permissions::capability::Permission;
 use crate::permissions::grants::{Extent, GrantStatus, Grants};
 use crate::permissions::prompt::{self, plain};
@@ -65,6 +68,13 @@ impl<'a> Request<'a> {
             format!("{}, {}", prompt::release(id, version), self.origin),
             format!("Summary: {}", prompt::summary(&self.manifest.summary)),
         ];
+        lines.extend(self.claims());
+        lines
+    }
+
+    /// Returns those of the details that a catalogue does not list.
+    pub(crate) fn claims(&self) -> Vec<String> {
+        let mut lines = Vec::new();
         let roles = self.manifest.roles.iter();
         let roles = Vec::from_iter(roles.map(|(role, provision)| provision.describe(*role)));
         lines.extend((!roles.is_empty()).then(|| format!("Roles: {}", roles.join("; "))));
@@ -107,9 +117,31 @@ impl<'a> Request<'a> {
     /// Returns the details, followed by the permissions.
     pub(crate) fn lines(&self) -> Vec<String> {
         let wants = prompt::describe_all(&self.manifest.wants, |want| self.mark(want));
-        let wants = wants.iter().map(|line| format!("  {line}"));
+        let wants = self.manifest.data.describe().into_iter().chain(wants);
+        let wants = wants.map(|line| format!("  {line}"));
         self.details().into_iter().chain(wants).collect()
     }
+}
+
+/// Returns the terms of a package that also takes these roles, names or keys.
+pub(crate) fn terms(package: &Package, claims: &[String]) -> Terms {
+    let wants = package.manifest.wants_digest();
+    let parts = [package.sha256.as_str(), &wants, &claims.join("\n")];
+    Terms(sha256(parts.join("\n").as_bytes()))
+}
+
+/// Returns whether the file at `path` is neither bundled nor as it was installed.
+pub(crate) fn is_handmade(package: &Package, path: &Path) -> bool {
+    !bundled::is_original(&package.manifest, path) && pin_of(package, path).is_none()
+}
+
+/// A file that was replaced by hand no longer comes from where the lock file says.
+fn pin_of(package: &Package, path: &Path) -> Option<Pin> {
+    let installed = Installed::read(path.parent()?).ok()?;
+    let is_own = |pin: &&Pin| {
+        path.file_stem().is_some_and(|name| *name == *pin.name) && pin.sha256 == package.sha256
+    };
+    installed.pins().iter().find(is_own).cloned()
 }
 
 /// Says where the package in the file at `path` came from.
@@ -117,13 +149,7 @@ pub(super) fn origin(package: &Package, path: &Path) -> String {
     if bundled::is_original(&package.manifest, path) {
         return "bundled with apex".into();
     }
-    let installed = path.parent().and_then(|dir| Installed::read(dir).ok());
-    let mut pins = installed.iter().flat_map(Installed::pins);
-    // A file that was replaced by hand no longer comes from where the lock file says.
-    let pin = pins.find(|pin| {
-        path.file_stem().is_some_and(|name| *name == *pin.name) && pin.sha256 == package.sha256
-    });
-    let origin = match (pin, path.read_link()) {
+    let origin = match (pin_of(package, path), path.read_link()) {
         (Some(pin), _) if pin.address().is_some() => {
             format!("downloaded from {}", pin.from.display())
         }

@@ -21,11 +21,14 @@ pub(super) const EXTENSION: &str = "js";
 const MARKER: &str = "// apex-tool";
 /// The component that runs scripts. Its extension keeps daemons from loading it as a tool.
 const ENGINE: &str = "script.engine";
+/// The program for Node.js that bundles a script with its npm packages.
+pub(super) const BUNDLER: &str = "bundle.mjs";
 /// The files that the daemon keeps in the user's plugin directory.
 const SUPPORT: &[(&str, &str)] = &[
     ("apex.d.ts", embed!("sdk/apex.d.ts")),
     ("web.d.ts", embed!("sdk/web.d.ts")),
     ("wit.d.ts", embed!("sdk/wit.d.ts")),
+    (BUNDLER, embed!("bundler/bundle.mjs")),
 ];
 pub(super) const EXAMPLES: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/examples.rs"));
 const JSCONFIG: &str = embed!("jsconfig.json");
@@ -47,17 +50,24 @@ pub(crate) fn find_engine() -> Option<PathBuf> {
     paths.find(|path| path.is_file())
 }
 
-/// Writes the examples, and the files with which a language server completes the API for the
-/// scripts in a directory. They always match this daemon, except the user's `jsconfig.json`.
+/// Writes the examples, the bundler, and the files with which a language server completes the API
+/// for the scripts in a directory. They match this daemon, except the user's `jsconfig.json`.
 pub(crate) fn write_support_files(directory: &Path) -> io::Result<()> {
-    for (name, text) in SUPPORT.iter().chain(EXAMPLES) {
+    write_files(directory, SUPPORT)?;
+    write_files(directory, EXAMPLES)?;
+    private::create_missing(&directory.join("jsconfig.json"), JSCONFIG.as_bytes())
+}
+
+/// Writes those of some files that differ from what the directory has.
+pub(super) fn write_files(directory: &Path, files: &[(&str, &str)]) -> io::Result<()> {
+    for (name, text) in files {
         let path = directory.join(name);
         if fs::read(&path).ok().as_deref() != Some(text.as_bytes()) {
             private::create_dir(path.parent().unwrap_or(directory))?;
             private::replace(&path, &[text.as_bytes()])?;
         }
     }
-    private::create_missing(&directory.join("jsconfig.json"), JSCONFIG.as_bytes())
+    Ok(())
 }
 
 /// Returns the valid manifest that a script's header stands for. An error starts with `FILE:LINE`.

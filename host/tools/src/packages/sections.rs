@@ -1,13 +1,20 @@
-//! The top-level sections of a WebAssembly file, and the manifest embedded in one of them.
+//! The top-level sections of a WebAssembly file, and the manifest and files embedded in them.
+
+use std::collections::BTreeMap;
+
+use wasm_encoder::{CustomSection, Section as _};
 
 const HEADER_LEN: usize = 8;
 const CUSTOM: u8 = 0;
 pub(super) const MODULE_IMPORTS: u8 = 2;
 const MODULE_EXPORTS: u8 = 7;
-const COMPONENT_IMPORTS: u8 = 10;
+pub(super) const COMPONENT_IMPORTS: u8 = 10;
 pub(super) const COMPONENT_EXPORTS: u8 = 11;
-/// The name of the manifest's custom section, preceded by its length.
-const MANIFEST: &[u8] = b"\x0dapex-manifest";
+const MANIFEST_NAME: &str = "apex-manifest";
+/// Starts the name of the custom section for a file that a package carries. Its path follows.
+const FILE_PREFIX: &str = "apex-file:";
+/// The component of a package that has only data.
+pub(super) const EMPTY_COMPONENT: &[u8] = b"\0asm\x0d\0\x01\0";
 
 pub(super) struct Section<'a> {
     pub(super) id: u8,
@@ -17,9 +24,22 @@ pub(super) struct Section<'a> {
 }
 
 impl<'a> Section<'a> {
+    /// Returns the name and the contents of a custom section.
+    fn custom(&self) -> Option<(&'a str, &'a [u8])> {
+        let (len, rest) = leb128(self.body).filter(|_| self.id == CUSTOM)?;
+        let (name, contents) = rest.split_at_checked(len)?;
+        Some((str::from_utf8(name).ok()?, contents))
+    }
+
     fn manifest(&self) -> Option<&'a [u8]> {
-        let text = self.body.strip_prefix(MANIFEST);
-        text.filter(|_| self.id == CUSTOM)
+        let (name, text) = self.custom()?;
+        (name == MANIFEST_NAME).then_some(text)
+    }
+
+    /// Returns the path and the contents, if it holds a file.
+    fn file(&self) -> Option<(&'a str, &'a [u8])> {
+        let (name, contents) = self.custom()?;
+        Some((name.strip_prefix(FILE_PREFIX)?, contents))
     }
 }
 
@@ -63,6 +83,14 @@ pub(super) fn exports_start(module: &[u8]) -> bool {
     mentions(module, MODULE_EXPORTS, b"\x06_start")
 }
 
+/// Returns whether a component is a program for a version of WASI that apex has.
+pub(super) fn exports_run(component: &[u8]) -> bool {
+    let exports = |name: &[u8]| mentions(component, COMPONENT_EXPORTS, name);
+    // A release candidate is compatible with no other version.
+    let is_for_0_3 = exports(b"wasi:cli/run@0.3.") && !exports(b"wasi:cli/run@0.3.0-");
+    exports(b"wasi:cli/run@0.2.") || is_for_0_3
+}
+
 pub(super) fn manifest(file: &[u8]) -> Option<&[u8]> {
     of(file).find_map(|section| section.manifest())
 }
@@ -85,19 +113,45 @@ pub(super) fn outline(file: &[u8]) -> Vec<u8> {
 
 /// Returns a complete file with `manifest` in place of any earlier one.
 pub(super) fn with_manifest(file: &[u8], manifest: &str) -> Vec<u8> {
-    let mut packed = file[..HEADER_LEN].to_vec();
-    for section in of(file).filter(|section| section.manifest().is_none()) {
-        packed.extend(section.encoded);
-    }
-    packed.push(CUSTOM);
-    let mut len = MANIFEST.len() + manifest.len();
-    while len > 0 {
-        packed.push((len.to_le_bytes()[0] & 0x7f) | (u8::from(len > 0x7f) << 7));
-        len >>= 7;
-    }
-    packed.extend(MANIFEST);
-    packed.extend(manifest.as_bytes());
+    let mut packed = without(file, |section| section.manifest().is_some());
+    add_custom(&mut packed, MANIFEST_NAME, manifest.as_bytes());
     packed
+}
+
+/// Returns a complete file that carries these files in place of any earlier ones.
+pub(super) fn with_files(file: &[u8], files: &BTreeMap<String, Vec<u8>>) -> Vec<u8> {
+    let mut packed = without(file, |section| section.file().is_some());
+    for (path, contents) in files {
+        add_custom(&mut packed, &format!("{FILE_PREFIX}{path}"), contents);
+    }
+    packed
+}
+
+/// Returns the contents of a file that a package carries.
+pub(crate) fn file<'a>(package: &'a [u8], path: &str) -> Option<&'a [u8]> {
+    let mut files = of(package).filter_map(|section| section.file());
+    files.find_map(|(own, contents)| (own == path).then_some(contents))
+}
+
+/// Returns whether a file, or its outline, is a component that exports nothing.
+pub(crate) fn lacks_code(file: &[u8]) -> bool {
+    file.starts_with(EMPTY_COMPONENT) && of(file).all(|section| section.id != COMPONENT_EXPORTS)
+}
+
+fn without(file: &[u8], is_dropped: impl Fn(&Section<'_>) -> bool) -> Vec<u8> {
+    let mut kept = file[..HEADER_LEN].to_vec();
+    for section in of(file).filter(|section| !is_dropped(section)) {
+        kept.extend(section.encoded);
+    }
+    kept
+}
+
+fn add_custom(file: &mut Vec<u8>, name: &str, contents: &[u8]) {
+    let section = CustomSection {
+        name: name.into(),
+        data: contents.into(),
+    };
+    section.append_to(file);
 }
 
 /// Returns the highest major and minor version of `apex:tool` that a component imports or exports.

@@ -4,6 +4,7 @@
 //! installed version alone. The daemon notices the new file like any other.
 
 mod catalogue;
+mod contents;
 mod index;
 mod packed;
 mod progress;
@@ -24,9 +25,10 @@ use self::index::IndexEntry;
 use self::packed::{LoadCheck, Packed};
 use self::progress::Progress;
 use super::install::{Installed, Pin, component_in, pins_in};
+use super::manifest::Manifest;
 use super::package::Package;
 use super::request::Request;
-use super::{script, watch};
+use super::{packing, script, watch};
 use crate::log::visible;
 use crate::permissions::capability::Permission;
 use crate::permissions::grants::Grants;
@@ -72,6 +74,7 @@ enum Command {
         lock: Option<PathBuf>,
     },
     Languages,
+    Themes,
     Search {
         words: Vec<String>,
         #[arg(long)]
@@ -111,7 +114,8 @@ pub(crate) fn execute(
         Command::Search { words, file, json } => ("search", search(paths, file, words, *json)),
         Command::Get { name } => ("install the tool", get(cx, name)),
         Command::Index { directory } => ("write the index", write_index(cx, directory)),
-        Command::Languages => ("list the languages", languages(paths)),
+        Command::Languages => ("list the languages", contents::languages(paths)),
+        Command::Themes => ("list the themes", contents::themes(paths)),
     };
     result.map_err(|error| printable(&format!("apex: cannot {verb}: {error}")))
 }
@@ -119,12 +123,12 @@ pub(crate) fn execute(
 fn pack(cx: &Context<'_>, place: &Path, out: Option<&Path>) -> Result {
     let file = component_in(place)?;
     let Packed { bytes, package } = Packed::pack(&file, cx.check)?;
-    let out = std::path::absolute(out.unwrap_or(&file))?;
     let ending = if script::is_script(&file) {
         script::EXTENSION
     } else {
         "wasm"
     };
+    let out = std::path::absolute(out.unwrap_or(&file.with_extension(ending)))?;
     if out.extension().is_none_or(|extension| extension != ending) {
         return Err(format!("{} must end in .{ending}", out.display()).into());
     }
@@ -148,14 +152,10 @@ fn write(path: &Path, bytes: &[u8], permissions: Permissions) -> Result {
 
 fn write_index(cx: &Context<'_>, directory: &Path) -> Result {
     let mut files = BTreeMap::new();
-    let listed = directory
+    directory
         .read_dir()
         .map_err(|error| format!("{}: {error}", directory.display()))?;
-    for path in listed
-        .flatten()
-        .map(|it| it.path())
-        .filter(|it| watch::is_tool(it))
-    {
+    for path in watch::tool_files(&[directory.to_owned()]) {
         let name = path
             .file_stem()
             .unwrap_or_default()
@@ -195,6 +195,9 @@ fn write_index(cx: &Context<'_>, directory: &Path) -> Result {
 
 fn index_entry(cx: &Context<'_>, name: &str, path: &Path) -> Result<IndexEntry> {
     check_name(name).map_err(|rule| format!("a name has {rule}"))?;
+    if packing::is_manifest(path) {
+        return Err("a catalogue has only packed tools; run `apex tool pack` on it".into());
+    }
     let bytes = read_bounded(path, limits::COMPONENT_LEN_MAX)?;
     let package = Packed::verify(name, bytes, None, cx.check)?.package;
     Ok(IndexEntry {
@@ -256,7 +259,11 @@ fn get(cx: &Context<'_>, name: &str) -> Result {
 /// Installs a tool if it is exactly what its catalogue has described.
 fn accept(cx: &Context<'_>, name: &str, offer: &Offer) -> Result {
     let (bytes, from) = if offer.source.starts_with('/') {
-        let bytes = read_bounded(Path::new(&offer.source), limits::COMPONENT_LEN_MAX);
+        let file = Path::new(&offer.source);
+        let bytes = match packing::is_manifest(file) {
+            true => watch::read(file).map(|contents| contents.bytes.to_vec()),
+            false => read_bounded(file, limits::COMPONENT_LEN_MAX).map_err(|it| it.to_string()),
+        };
         (
             bytes.map_err(|error| format!("{}: {error}", offer.source))?,
             offer.source.clone(),
@@ -347,29 +354,6 @@ fn sync(cx: &Context<'_>, lock: Option<&Path>) -> Result {
     })
 }
 
-/// Prints a line of JSON for each language of each installed tool, for `apex language`.
-fn languages(paths: &Paths) -> Result {
-    let installed = Installed::read(&paths.plugins())?;
-    let grants = Grants::read(&paths.grants())?;
-    for pin in installed.pins() {
-        let path = installed.path_of(&pin.name);
-        let Ok(package) = watch::read(&path).and_then(|file| Package::of(&file)) else {
-            continue;
-        };
-        for language in &package.manifest.languages {
-            let row = serde_json::json!({
-                "language": language,
-                "tool": pin.name,
-                "summary": package.manifest.summary,
-                "path": path.to_string_lossy(),
-                "is_granted": grants.status(&path, &package).is_granted(),
-            });
-            writeln!(io::stdout(), "{row}")?;
-        }
-    }
-    Ok(())
-}
-
 /// Runs `action` on every tool, even after a failure.
 fn for_each(pins: &[Pin], action: impl Fn(&Pin) -> Result) -> Result {
     let mut failed = Vec::new();
@@ -448,11 +432,7 @@ fn store(paths: &Paths, name: &str, from: String, packed: &Packed) -> Result {
         say(&format!(
             "updated {name} {before} to {version}, sha256 {sha256}"
         ))?;
-        [
-            request.details(),
-            permission_changes(&old.wants, &new.wants),
-        ]
-        .concat()
+        [request.details(), permission_changes(old, new)].concat()
     } else {
         say(&format!("installed {name} {version}, sha256 {sha256}"))?;
         request.lines()
@@ -465,21 +445,21 @@ fn store(paths: &Paths, name: &str, from: String, packed: &Packed) -> Result {
     say(&format!("`apex tool grant {name}` lets this version run"))
 }
 
-fn permission_changes(old: &[Permission], new: &[Permission]) -> Vec<String> {
+fn permission_changes(old: &Manifest, new: &Manifest) -> Vec<String> {
     let without_reason = |want: &Permission| Permission {
         reason: String::new(),
         ..want.clone()
     };
     let mut lines = Vec::new();
-    for (sign, these, others) in [('+', new, old), ('-', old, new)] {
-        let others: Vec<Permission> = others.iter().map(without_reason).collect();
+    for (sign, this, other) in [('+', new, old), ('-', old, new)] {
+        let others: Vec<Permission> = other.wants.iter().map(without_reason).collect();
         let differs = |want: &&Permission| !others.contains(&without_reason(want));
-        lines.extend(
-            these
-                .iter()
-                .filter(differs)
-                .map(|want| format!("  {sign} {}", plain(&want.to_string(), usize::MAX))),
-        );
+        let wants = this.wants.iter().filter(differs);
+
+        let (mut data, others) = (this.data.describe(), other.data.describe());
+        data.retain(|line| !others.contains(line));
+        let changes = data.into_iter().chain(wants.map(ToString::to_string));
+        lines.extend(changes.map(|line| format!("  {sign} {}", plain(&line, usize::MAX))));
     }
     if lines.is_empty() {
         lines.push("  its permissions are unchanged".into());

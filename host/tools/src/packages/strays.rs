@@ -5,6 +5,8 @@ use std::path::{Path, PathBuf};
 
 use apex_replica::text::name::quote;
 
+use super::packing;
+use super::script::BUNDLER;
 use super::watch::is_tool;
 use crate::limits;
 use crate::permissions::programs::is_program;
@@ -30,7 +32,13 @@ pub(crate) fn find(directory: &Path) -> Vec<Stray> {
             path,
         })
     };
-    let strays = entries(directory).into_iter().filter_map(stray);
+    let mut paths = entries(directory);
+    let manifests = paths.iter().filter(|path| packing::is_manifest(path));
+    let parts = Vec::from_iter(manifests.flat_map(|path| packing::files_of(path)));
+    let has_part = |real: PathBuf| parts.iter().any(|part| part.starts_with(&real));
+    paths.retain(|path| !path.canonicalize().is_ok_and(has_part));
+
+    let strays = paths.into_iter().filter_map(stray);
     strays.take(limits::TOOL_COUNT_MAX).collect()
 }
 
@@ -43,11 +51,11 @@ fn entries(directory: &Path) -> Vec<PathBuf> {
 
 fn advice(path: &Path) -> Option<String> {
     let name = path.file_name()?.to_string_lossy();
-    let namesakes = ["wasm", "js"].map(|extension| path.with_extension(extension));
+    let namesakes = ["wasm", "js", "toml"].map(|extension| path.with_extension(extension));
     let has_tool = namesakes
         .iter()
         .any(|tool| is_tool(tool) && tool.symlink_metadata().is_ok());
-    if has_tool || name.starts_with('.') || name.ends_with(".d.ts") {
+    if has_tool || name.starts_with('.') || name.ends_with(".d.ts") || name == BUNDLER {
         return None;
     }
     if path.is_dir() {
@@ -94,7 +102,8 @@ mod tests {
         for folder in ["clone", "empty", "tests", ".git"] {
             fs::create_dir(dir.path().join(folder)).unwrap();
         }
-        let usual = "a.wasm a.toml a.wat b.js b.test apex.d.ts plugins.lock README.md LICENSE";
+        let usual = "a.wasm a.toml a.wat b.js b.test apex.d.ts bundle.mjs plugins.lock README.md \
+            LICENSE";
         for name in usual
             .split(' ')
             .chain(["clone/c.js", "d.py", "e.mjs", "f.toml"])

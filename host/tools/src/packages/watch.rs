@@ -18,7 +18,7 @@ use tokio::sync::{mpsc, watch};
 use tokio::time::timeout;
 
 use super::receipts::{Receipts, Stamp};
-use super::{script, sections};
+use super::{data, packing, script, sections};
 use crate::{hash, limits};
 
 /// The scans in a row after which a file that keeps changing no longer holds up the others.
@@ -114,9 +114,10 @@ pub(crate) async fn watch_with(
     }
 }
 
-/// The index of a component's directory, and the stamps of the component and its manifest.
-/// A script has the stamp of the engine instead, so that it loads once that is installed.
-type Stamps = (usize, [Option<Stamp>; 2]);
+/// The index of a component's directory, and the stamps of the component, its manifest and the
+/// files that this names. A script has the engine's stamp instead, so that it loads once that is
+/// installed.
+type Stamps = (usize, Vec<Option<Stamp>>);
 
 #[derive(Debug, Default)]
 struct Scanner {
@@ -126,6 +127,8 @@ struct Scanner {
     reported: BTreeMap<PathBuf, Stamps>,
     /// The components and manifests that are symbolic links. Their targets need watches too.
     links: BTreeSet<PathBuf>,
+    /// The files that manifests name, which are no tools and may be in other directories.
+    parts: BTreeSet<PathBuf>,
     watcher: Watcher,
     watches: Vec<Watch>,
 }
@@ -140,7 +143,8 @@ impl Scanner {
 
     fn renew_watches(&mut self) {
         let watch = |path: &PathBuf| self.watcher.path((), path, Depth::Contents);
-        self.watches = self.dirs.iter().chain(&self.links).map(watch).collect();
+        let paths = self.dirs.iter().chain(&self.links).chain(&self.parts);
+        self.watches = paths.map(watch).collect();
     }
 
     /// Waits for the end of a burst of events. If a path cannot be watched, polls as well.
@@ -172,8 +176,10 @@ impl Scanner {
     /// Returns the events since the last scan, and whether all files are stable.
     fn scan(&mut self) -> (Vec<WatchEvent>, bool) {
         let watched_links = std::mem::take(&mut self.links);
+        let watched_parts = std::mem::take(&mut self.parts);
         let now = self.list();
-        let mut is_stable = now == self.previous && self.links == watched_links;
+        let is_watched = self.links == watched_links && self.parts == watched_parts;
+        let mut is_stable = now == self.previous && is_watched;
         let is_gone = |path: &PathBuf| !now.contains_key(path) && !self.previous.contains_key(path);
         let gone = self.reported.extract_if(.., |path, _| is_gone(path));
         let gone: Vec<_> = gone.map(|(path, _)| path).collect();
@@ -183,9 +189,8 @@ impl Scanner {
         };
         self.reported.retain(|path, _| !was_hidden(path));
         let mut found = Vec::new();
-        for (path, &stamps) in &now {
-            if self.previous.get(path) != Some(&stamps) || self.reported.get(path) == Some(&stamps)
-            {
+        for (path, stamps) in &now {
+            if self.previous.get(path) != Some(stamps) || self.reported.get(path) == Some(stamps) {
                 continue;
             }
             let contents = match &self.receipts {
@@ -193,11 +198,11 @@ impl Scanner {
                 None => read(path),
             };
             let (path, rank) = (path.clone(), stamps.0);
-            if self.stamps(&path, rank) != stamps {
+            if self.stamps(&path, rank) != *stamps {
                 is_stable = false;
                 continue;
             }
-            self.reported.insert(path.clone(), stamps);
+            self.reported.insert(path.clone(), stamps.clone());
             found.push(Found {
                 path,
                 rank,
@@ -215,14 +220,15 @@ impl Scanner {
     fn list(&mut self) -> BTreeMap<PathBuf, Stamps> {
         let mut components = BTreeMap::new();
         for (rank, dir) in self.dirs.clone().iter().enumerate() {
-            let entries = fs::read_dir(dir).into_iter().flatten().flatten();
-            for path in entries.map(|it| it.path()).filter(|it| is_tool(it)) {
+            for path in candidates(dir) {
                 if components.len() < limits::TOOL_COUNT_MAX {
                     let stamps = self.stamps(&path, rank);
                     components.entry(path).or_insert(stamps);
                 }
             }
         }
+        let is_part = |path: &Path| path.canonicalize().is_ok_and(|it| self.parts.contains(&it));
+        components.retain(|path, _| self.parts.is_empty() || !is_part(path));
         components
     }
 
@@ -232,10 +238,17 @@ impl Scanner {
         } else {
             component.with_extension("toml")
         };
+        let parts = packing::files_of(&component.with_extension(packing::EXTENSION));
         let paths = [component.to_owned(), companion];
         let links = paths.iter().filter(|path| path.is_symlink());
         self.links.extend(links.cloned());
-        (rank, paths.map(|path| Stamp::of(&path)))
+        let stamps = paths
+            .iter()
+            .chain(&parts)
+            .map(|path| Stamp::of(path))
+            .collect();
+        self.parts.extend(parts);
+        (rank, stamps)
     }
 }
 
@@ -244,37 +257,78 @@ pub(crate) fn tool_files(dirs: &[PathBuf]) -> Vec<PathBuf> {
     Scanner::new(dirs.to_vec()).list().into_keys().collect()
 }
 
-/// Returns whether a path is `NAME.wasm` or `NAME.js`, with a name that can be used in a command.
+/// Returns whether [`tool_files`] would find any, without looking at the others.
+pub(crate) fn has_tools(dirs: &[PathBuf]) -> bool {
+    dirs.iter().any(|dir| candidates(dir).next().is_some())
+}
+
+/// Returns the files in a directory that are tools, unless they are parts of a package there.
+fn candidates(dir: &Path) -> impl Iterator<Item = PathBuf> {
+    let entries = fs::read_dir(dir).into_iter().flatten().flatten();
+    entries
+        .map(|entry| entry.path())
+        .filter(|path| is_tool(path))
+}
+
+/// Returns whether a path is `NAME.wasm`, `NAME.js` or a package's `NAME.toml`, with a name that
+/// can be used in a command.
 pub(super) fn is_tool(path: &Path) -> bool {
     let is_wasm = path.extension().is_some_and(|end| end == "wasm");
     let name = path.file_stem().and_then(|name| name.to_str());
-    (is_wasm || script::is_script(path))
-        && name.is_some_and(|name| !name.starts_with('.') && !name.chars().any(char::is_control))
+    name.is_some_and(|name| !name.starts_with('.') && !name.chars().any(char::is_control))
+        && (is_wasm || script::is_script(path) || is_lone_manifest(path))
+}
+
+/// Returns whether a path is a manifest with data, and without a component.
+pub(super) fn is_lone_manifest(path: &Path) -> bool {
+    packing::is_manifest(path)
+        && path.with_extension("wasm").symlink_metadata().is_err()
+        && packing::text_with_data(path).is_some()
 }
 
 /// Reads a component and the manifest beside it, or else the one embedded in it. A script's
-/// manifest is its header.
+/// manifest is its header. A package with data comes [packed](packing).
 ///
 /// # Errors
 /// The component cannot be read.
 pub fn read(path: &Path) -> Result<Contents, String> {
-    let (len_max, manifest): (_, fn(&Path, &[u8]) -> _) = if script::is_script(path) {
-        (limits::SCRIPT_LEN_MAX, script::manifest)
-    } else {
-        (limits::COMPONENT_LEN_MAX, component_manifest)
+    let unreadable = |error| format!("it cannot be read: {error}");
+    if script::is_script(path) {
+        let bytes = read_bounded(path, limits::SCRIPT_LEN_MAX).map_err(unreadable)?;
+        return Ok(Contents::new(script::manifest(path, &bytes), bytes));
+    }
+
+    let bytes = match packing::is_manifest(path) {
+        true => fs::metadata(path).map(|_| sections::EMPTY_COMPONENT.to_vec()),
+        false => read_bounded(path, limits::COMPONENT_LEN_MAX),
     };
-    let bytes = read_bounded(path, len_max);
-    let bytes = bytes.map_err(|error| format!("it cannot be read: {error}"))?;
-    Ok(Contents {
-        sha256: hash::sha256(&bytes),
-        manifest: manifest(path, &bytes),
-        bytes: bytes.into(),
-    })
+    let bytes = bytes.map_err(unreadable)?;
+    let manifest = component_manifest(path, &bytes);
+
+    let beside = path.with_extension(packing::EXTENSION);
+    let packed = match &manifest {
+        Ok(text) if data::is_mentioned(text) && beside.exists() => {
+            packing::pack(&bytes, &beside, text)?
+        }
+        _ => None,
+    };
+    Ok(Contents::new(manifest, packed.unwrap_or(bytes)))
+}
+
+impl Contents {
+    fn new(manifest: Result<String, String>, bytes: Vec<u8>) -> Self {
+        Self {
+            sha256: hash::sha256(&bytes),
+            manifest,
+            bytes: bytes.into(),
+        }
+    }
 }
 
 /// Like [`read`], but leaves out a component's code, and reads its file only if that has changed.
 pub(crate) fn read_outline(receipts: &Receipts, path: &Path) -> Result<Contents, String> {
-    if script::is_script(path) {
+    let has_data = || packing::text_with_data(&path.with_extension(packing::EXTENSION)).is_some();
+    if script::is_script(path) || has_data() {
         return read(path);
     }
     let outline = receipts.outline(path);
@@ -287,13 +341,12 @@ pub(crate) fn read_outline(receipts: &Receipts, path: &Path) -> Result<Contents,
 }
 
 /// Reads the WebAssembly file with this hash, to which grants are bound.
-pub(crate) fn read_version(path: &Path, sha256: &str) -> Result<Vec<u8>, String> {
-    let bytes = read_bounded(path, limits::COMPONENT_LEN_MAX);
-    let bytes = bytes.map_err(|error| format!("it cannot be read: {error}"))?;
-    if hash::sha256(&bytes) != sha256 {
+pub(crate) fn read_version(path: &Path, sha256: &str) -> Result<Arc<[u8]>, String> {
+    let contents = read(path)?;
+    if contents.sha256 != sha256 {
         return Err("its file changed before it was compiled".into());
     }
-    Ok(bytes)
+    Ok(contents.bytes)
 }
 
 fn component_manifest(path: &Path, bytes: &[u8]) -> Result<String, String> {

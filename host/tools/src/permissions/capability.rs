@@ -2,7 +2,6 @@
 
 use std::fmt;
 
-use apex_replica::protocol::wording::OPTIONAL_MARK;
 use apex_replica::text::wildcard;
 use apex_wasi::network::{self, Endpoint};
 
@@ -17,6 +16,8 @@ pub(crate) const TRUSTED_PROJECT: &str = "trusted-project";
 pub(crate) const OPEN_PROJECT: &str = "open-project";
 /// The scope that lets a running tool ask the user for a host or a folder.
 pub(crate) const ASK: &str = "ask";
+/// Follows the description of a permission that a tool can do without.
+pub(super) const OPTIONAL_MARK: &str = " (optional)";
 
 /// A capability. Each import checks one of these.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

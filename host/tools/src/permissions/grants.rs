@@ -8,7 +8,9 @@
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
+use std::sync::Mutex;
 
+use apex_daemon::lock::lock;
 use serde::{Deserialize, Serialize};
 
 /// Longest grants file that is read, in bytes.
@@ -304,10 +306,27 @@ fn read(path: &Path) -> Result<File, GrantsError> {
         Ok(_) => {}
     }
     let text = fs::read_to_string(path).map_err(io)?;
-    toml::from_str(&text).map_err(|error| GrantsError::Toml {
+    parse(text).map_err(|error| GrantsError::Toml {
         path: path.to_owned(),
         message: error.message().to_owned(),
     })
+}
+
+/// Remembers the latest result. A start reads the file once for each tool, and it has a table for
+/// each, so parsing it every time would take quadratic time.
+fn parse(text: String) -> Result<File, toml::de::Error> {
+    static LATEST: Mutex<Option<(String, File)>> = Mutex::new(None);
+
+    let mut latest = lock(&LATEST);
+    if let Some((known, file)) = &*latest
+        && *known == text
+    {
+        return Ok(file.clone());
+    }
+
+    let file: File = toml::from_str(&text)?;
+    *latest = Some((text, file.clone()));
+    Ok(file)
 }
 
 /// Writes the file for its user alone, whole or not at all.

@@ -1,14 +1,14 @@
 //! The current permissions of a running tool, which every import checks.
 
-use std::path::Path;
 use std::sync::{Arc, Mutex};
 
 use apex_daemon::lock::lock;
 use apex_replica::ids::BufferId;
 use apex_replica::model::access::AccessKind;
 use apex_replica::model::reserved::is_reserved;
+use apex_wasi::directories::{self, Directory};
 use apex_wasi::network::{self, Endpoint, Endpoints};
-use wasmtime_wasi::{FsPerms, WasiCtxBuilder};
+use wasmtime_wasi::WasiCtxBuilder;
 
 use super::capability::{ASK, Cap, HERE, OPEN_PROJECT, Permission, TRUSTED_PROJECT};
 use super::grants::{Extent, GrantStatus};
@@ -311,11 +311,8 @@ impl Permissions {
     /// # Errors
     /// A required directory cannot be opened.
     pub fn admit(&self, wasi: &mut WasiCtxBuilder, is_filter: bool) -> Result<(), String> {
-        let writable = self.granted(Cap::WriteDir);
-        for (cap, permissions) in [
-            (Cap::ReadDir, FsPerms::ReadOnly),
-            (Cap::WriteDir, FsPerms::ReadWrite),
-        ] {
+        let mut granted = Vec::new();
+        for cap in [Cap::ReadDir, Cap::WriteDir] {
             for want in self.granted(cap) {
                 if want.scope == HERE && !is_filter {
                     let cap = cap.name();
@@ -323,23 +320,17 @@ impl Permissions {
                         "{cap} needs an absolute path; only filters can use `.`"
                     ));
                 }
-                // A guest uses one directory per path, so a read-only one must not hide another.
-                let is_redundant = cap == Cap::ReadDir
-                    && writable
-                        .iter()
-                        .any(|other| Path::new(&want.scope).starts_with(&other.scope));
-                if is_redundant
-                    || [OPEN_PROJECT, TRUSTED_PROJECT, ASK].contains(&want.scope.as_str())
-                {
-                    continue;
-                }
-                if let Err(error) = wasi.preopened_dir(&want.scope, &want.scope, permissions)
-                    && !want.is_optional
-                {
-                    return Err(format!("cannot open directory {}: {error:#}", want.scope));
+                if ![OPEN_PROJECT, TRUSTED_PROJECT, ASK].contains(&want.scope.as_str()) {
+                    granted.push(Directory {
+                        path: want.scope,
+                        is_writable: cap == Cap::WriteDir,
+                        is_optional: want.is_optional,
+                    });
                 }
             }
         }
+        directories::admit(wasi, &granted)?;
+
         for want in self.granted(Cap::Variable) {
             // One that is not set is not set there either.
             if let Ok(value) = std::env::var(&want.scope) {

@@ -2,9 +2,7 @@
 
 use std::borrow::Borrow;
 
-use apex_replica::protocol::wording::OPTIONAL_MARK;
-
-use super::capability::{ASK, Cap, HERE, OPEN_PROJECT, Permission, TRUSTED_PROJECT};
+use super::capability::{ASK, Cap, HERE, OPEN_PROJECT, OPTIONAL_MARK, Permission, TRUSTED_PROJECT};
 use super::programs::{command_line, inherited};
 use crate::log::visible;
 
@@ -46,7 +44,7 @@ fn describe_group(group: &[&Permission]) -> String {
     }
     if !want.reason.is_empty() {
         line.push(':');
-        // UIs recognize an optional permission by this mark.
+        // An author must not be able to make a required permission look optional.
         let reason = format!(" {}", plain(&want.reason, REASON_LEN_MAX));
         line.push_str(&reason.replace(OPTIONAL_MARK, " [optional]"));
     }

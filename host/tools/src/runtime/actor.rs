@@ -11,6 +11,7 @@ mod connection;
 mod consoles;
 mod execs;
 mod feed;
+mod long_call;
 mod pace;
 mod pending;
 mod registrations;
@@ -132,9 +133,18 @@ impl<'a> Actor<'a> {
                     self.pending.interrupt_commands(&self.feed.state);
                     self.pending.remove_keymaps(&self.feed.state);
                     self.pending.release_languages();
+                    let is_cancelled = matches!(crash, Crash::Cancelled(_));
+                    if is_cancelled {
+                        self.note = format!("restarted because {crash}");
+                        self.config.log(&self.note);
+                    }
+                    let is_contained = is_cancelled || self.blame_file(&crash);
                     // The effects of the calls before the crash remain valid.
                     self.connection.send(&mut self.pending).await?;
-                    let delay = self.plan_restart(&crash)?;
+                    let delay = match is_contained {
+                        true => Duration::ZERO,
+                        false => self.plan_restart(&crash)?,
+                    };
                     self.wait(delay).await?;
                 }
                 Err(end) => return Err(end),
@@ -218,6 +228,30 @@ impl<'a> Actor<'a> {
         config.log(&self.note);
         *inherited = worker.retire().await.0;
         Ok(())
+    }
+
+    /// Keeps a package's grammar away from the file on which it has failed. Returns whether there
+    /// was one, in which case the next instance can go on with the other files at once.
+    fn blame_file(&mut self, crash: &Crash) -> bool {
+        let tool = &self.config.tool;
+        let has_grammars = tool.code.manifest().has_grammars();
+        let Some(buffer) = has_grammars
+            .then(|| self.pending.identity.suspects.blame())
+            .flatten()
+        else {
+            return false;
+        };
+
+        let name = self.feed.state.shown_name(buffer);
+        let name = name.rsplit('/').next().unwrap_or(name);
+        let text = format!(
+            "the grammar of {} has failed on {name}, which stays plain: {crash}",
+            tool.name
+        );
+        self.config.log(&text);
+        self.pending.warn(text);
+        self.config.status.restarts.fetch_add(1, Ordering::Relaxed);
+        true
     }
 
     /// Returns the delay before the next instance, or disables the tool.

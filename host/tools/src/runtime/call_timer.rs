@@ -18,13 +18,18 @@ pub(super) enum Overrun {
     Wall(u64),
 }
 
-/// Runs a call within its limits, and adds the time that it ran to `busy_ns`.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct TimeLimits {
+    pub(super) cpu_ms: u64,
+    pub(super) wall_ms: u64,
+}
+
+/// Runs a call within its limits, if it has any, and adds the time that it ran to `busy_ns`.
 ///
 /// A guest yields at every tick. Most calls finish before that, so the first slice is not charged.
 /// Time during which the kernel ran other threads counts towards neither limit.
 pub(super) async fn within<F: Future>(
-    cpu_ms: u64,
-    wall_ms: u64,
+    limits: Option<TimeLimits>,
     mut call: Pin<&mut F>,
     busy_ns: &AtomicU64,
 ) -> Result<F::Output, Overrun> {
@@ -35,6 +40,9 @@ pub(super) async fn within<F: Future>(
         let elapsed_ns = u64::try_from(elapsed.as_nanos()).unwrap_or(u64::MAX);
         busy_ns.fetch_add(elapsed_ns, Ordering::Relaxed);
         (polled, elapsed)
+    };
+    let Some(TimeLimits { cpu_ms, wall_ms }) = limits else {
+        return Ok(poll_fn(|context| slice(context).0).await);
     };
     if let Poll::Ready(done) = poll_fn(|context| Poll::Ready(slice(context).0)).await {
         return Ok(done);
@@ -75,20 +83,24 @@ mod tests {
     #[tokio::test]
     async fn only_computation_counts_as_cpu_time() {
         let busy_ns = AtomicU64::new(0);
+        let limits = |cpu_ms, wall_ms| Some(TimeLimits { cpu_ms, wall_ms });
         let descheduled = pin!(async {
             for _ in 0..10 {
                 std::thread::park_timeout(Duration::from_millis(20));
                 tokio::task::yield_now().await;
             }
         });
-        assert_eq!(within(100, 60_000, descheduled, &busy_ns).await, Ok(()));
+        assert_eq!(
+            within(limits(100, 60_000), descheduled, &busy_ns).await,
+            Ok(())
+        );
         let spinning = pin!(poll_fn(|context| {
             context.waker().wake_by_ref();
             Poll::<()>::Pending
         }));
-        let overrun = within(1, 60_000, spinning, &busy_ns).await;
+        let overrun = within(limits(1, 60_000), spinning, &busy_ns).await;
         assert_eq!(overrun, Err(Overrun::Cpu(1)));
-        let overrun = within(100, 1, pin!(std::future::pending::<()>()), &busy_ns).await;
+        let overrun = within(limits(100, 1), pin!(std::future::pending::<()>()), &busy_ns).await;
         assert_eq!(overrun, Err(Overrun::Wall(1)));
     }
 }

@@ -1,7 +1,7 @@
 //! Converts a tool's proposals to the model's changes, and their outcomes back.
 
 use apex_daemon::storage::files::path_of;
-use apex_replica::ids::{BufferId, Version, ViewId, WindowId};
+use apex_replica::ids::{BufferId, GroupId, Version, ViewId, WindowId};
 use apex_replica::limits::{ANNOTATION_COUNT_MAX, CHANGE_COUNT_MAX, NAME_LEN_MAX};
 use apex_replica::model::buffer::{Buffer, errors_name};
 use apex_replica::model::entry::{Annotation, Body, BufferKind};
@@ -19,6 +19,9 @@ use super::bindings::{Code, Error, Result, check_limit, missing};
 use crate::limits;
 use crate::permissions::capability::Cap;
 use crate::permissions::live::{Permissions, check_unreserved};
+
+/// The [`kinds`] of a reaction.
+const REACTION: [&str; 2] = ["edit", "reaction"];
 
 /// Checks the permissions, positions and sizes of a proposal against the state that the tool sees.
 pub(super) fn convert(
@@ -50,6 +53,25 @@ pub(super) fn convert(
         builder.changes.push(change);
     }
     Ok(builder.changes)
+}
+
+/// Returns the changes of `proposals.react`.
+pub(super) fn reaction(
+    group: u64,
+    edit: proposals::Edit,
+    state: &State,
+    permissions: &Permissions,
+) -> Result<Vec<Change>> {
+    if group == 0 {
+        let message = "an edit with group 0 cannot be undone, so it has no step to join; \
+            propose an ordinary edit";
+        return Err(Code::OutOfRange.error(message));
+    }
+
+    let buffer = BufferId::new(edit.buffer);
+    let mut changes = convert(vec![proposals::Change::Edit(edit)], state, permissions)?;
+    changes.push(Change::ReactTo(buffer, GroupId::new(group)));
+    Ok(changes)
 }
 
 /// Returns the change of `proposals.jump`.
@@ -326,7 +348,10 @@ pub(super) fn decided(outcome: Outcome, kinds: &[&str]) -> Result<Vec<Landed>> {
             window: change.window.map_or(0, WindowId::raw),
         })
     };
-    applied.into_iter().enumerate().map(convert).collect()
+    // The tool has proposed a reaction as one change.
+    let count = if kinds == REACTION { 1 } else { usize::MAX };
+    let items = applied.into_iter().take(count);
+    items.enumerate().map(convert).collect()
 }
 
 /// Names the changes, for an error. Edits cannot fail once accepted, so they alone need no names.
@@ -340,6 +365,7 @@ pub(super) fn kinds(changes: &[Change]) -> Vec<&'static str> {
 const fn kind(change: &Change) -> &'static str {
     match change {
         Change::Edit { .. } | Change::JoinGroup(..) => "edit",
+        Change::ReactTo(..) => REACTION[1],
         Change::Select { .. } => "select",
         Change::Show { .. } => "show",
         Change::Annotate { .. } => "annotate",

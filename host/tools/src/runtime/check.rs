@@ -1,75 +1,26 @@
-//! Compares a component's imports with the permissions in its manifest.
+//! `apex tool check`: finds what would go wrong once a tool is installed.
+
+mod trial;
 
 use std::path::Path;
+use std::sync::Arc;
 
 use apex_daemon::config::Paths;
 use wasmtime::component::Component;
 use wasmtime::component::types::ComponentItem;
 
-use super::loader::Loader;
+use super::loader::{Loader, about_file};
+use super::{ask, grammars};
+use crate::limits;
+use crate::log::visible;
+use crate::packages::depot::{self, Depot};
 use crate::packages::package::Package;
 use crate::packages::share::{self, Arguments};
+use crate::packages::watch;
+use crate::permissions::calls::CALLS;
 use crate::permissions::capability::Cap;
-use crate::permissions::prompt;
 
-/// Which rights each function of the interface needs: one of them is enough.
-const NEEDS: [(&str, &str, &[Cap]); 49] = [
-    ("session", "buffers", &[Cap::Follow]),
-    ("session", "buffer", &[Cap::Follow]),
-    ("session", "read", &[Cap::Follow]),
-    ("session", "lines", &[Cap::Follow]),
-    ("session", "find", &[Cap::Follow]),
-    ("session", "selection-of", &[Cap::Follow]),
-    ("session", "address", &[Cap::Follow]),
-    ("session", "follow", &[Cap::Follow]),
-    ("positions", "to-line-column", &[Cap::Follow]),
-    ("positions", "from-line-column", &[Cap::Follow]),
-    (
-        "proposals",
-        "propose",
-        &[Cap::Propose, Cap::Put, Cap::Get, Cap::Open],
-    ),
-    ("desk", "notify", &[Cap::Notify]),
-    ("process", "start", &[Cap::Run]),
-    ("programs", "is-installed", &[Cap::Run]),
-    ("repository", "watch", &[Cap::Run]),
-    ("project", "buffer-settings", &[Cap::Follow]),
-    ("project", "config-files", &[Cap::Run]),
-    ("project", "check-program", &[Cap::Run]),
-    ("project", "require-trust", &[Cap::Run]),
-    ("editor", "execute", &[Cap::Follow, Cap::Propose, Cap::Put]),
-    ("editor", "set-buffer-setting", &[Cap::Propose]),
-    ("editor", "acquire-lease", &[Cap::Propose]),
-    ("editor", "hook-put", &[Cap::Propose]),
-    ("terminal", "read", &[Cap::Follow]),
-    ("terminal", "send", &[Cap::Type]),
-    ("services", "call", &[Cap::Call]),
-    ("comparisons", "show", &[Cap::Propose]),
-    ("comparisons", "update", &[Cap::Propose]),
-    ("history", "store", &[Cap::WriteHistory]),
-    ("history", "store-contents", &[Cap::WriteHistory]),
-    ("history", "mark", &[Cap::WriteHistory]),
-    ("history", "versions", &[Cap::ReadHistory]),
-    ("history", "read", &[Cap::ReadHistory]),
-    ("history", "snapshot", &[Cap::WriteHistory]),
-    ("history", "snapshots", &[Cap::ReadHistory]),
-    ("history", "changes", &[Cap::ReadHistory]),
-    ("history", "changed-texts", &[Cap::ReadHistory]),
-    ("history", "revert", &[Cap::ReadHistory]),
-    ("programs", "apex-command", &[Cap::Run]),
-    ("consoles", "show", &[Cap::Propose]),
-    ("questions", "ask", &[Cap::Notify]),
-    ("status", "set-segment", &[Cap::Notify]),
-    ("prompts", "authenticate", &[Cap::Authenticate]),
-    ("streams", "connect", &[Cap::ConnectProgram]),
-    ("terminal", "open", &[Cap::OpenTerminal]),
-    ("terminal", "open", &[Cap::Run]),
-    ("diagnostics", "read", &[Cap::Diagnostics]),
-    ("diagnostics", "watch", &[Cap::Diagnostics]),
-    ("machine", "variable", &[Cap::Variable]),
-];
-
-/// The capabilities that have no use besides their functions in [`NEEDS`].
+/// The capabilities that have no use besides their functions in [`CALLS`].
 const FULLY_LISTED: [Cap; 10] = [
     Cap::Notify,
     Cap::Run,
@@ -88,15 +39,32 @@ const FULLY_LISTED: [Cap; 10] = [
 /// # Errors
 /// Why apex would not take it, in words.
 pub fn check(cache_dir: &Path, component: &Path) -> Result<Vec<String>, String> {
-    let (_, loaded) = Loader::load_file(cache_dir, component)?;
-    let calls = calls(loaded.pre.component());
-    let manifest = &loaded.manifest;
-    let mut lines = prompt::list(manifest.title(), &manifest.wants);
-    lines.extend(manifest.clamped.iter().cloned());
-    if loaded.is_script() {
-        return Ok(lines);
+    let contents = watch::read(component).map_err(|why| about_file(component, &why))?;
+    if let Ok(package) = Package::of(&contents)
+        && package.is_only_data(&contents.bytes)
+    {
+        return Ok(package.manifest.list(package.manifest.title(), []));
     }
-    lines.extend(compare(&manifest.wants_caps(), &calls));
+
+    let (_loader, loaded) = Loader::load_file(cache_dir, component)?;
+    let loaded = Arc::new(loaded);
+    let manifest = &loaded.manifest;
+    let mut lines = manifest.list(manifest.title(), &manifest.wants);
+    lines.extend(manifest.clamped.iter().cloned());
+    if manifest.has_grammars() {
+        let checked = ask::run_alone(ask::answer(&loaded, grammars::SAMPLE_SERVICE, ""))?;
+        let invalid = |why: String| about_file(component, &visible(&why, limits::LOG_LINE_LEN_MAX));
+        return checked.map(|_| lines).map_err(invalid);
+    }
+    if !loaded.is_script() {
+        lines.extend(compare(
+            &manifest.wants_caps(),
+            &calls(loaded.pre.component()),
+        ));
+    }
+
+    let name = component.file_stem().unwrap_or_default().to_string_lossy();
+    lines.extend(trial::findings(&name, &loaded)?);
     Ok(lines)
 }
 
@@ -118,8 +86,21 @@ pub fn share(paths: &Paths, arguments: &Arguments) -> Result<(), String> {
     share::execute(paths, arguments, &check)
 }
 
+/// Installs what a granted package needs into a directory, and checks its grammars.
+///
+/// # Errors
+/// A message that is safe to print on a terminal.
+pub fn set_up(cache_dir: &Path, file: &Path, sha256: &str, directory: &Path) -> Result<(), String> {
+    let check = |package: &Package, depot: &Depot| {
+        let loader = Loader::new(cache_dir).map_err(|error| error.to_string())?;
+        let loaded = Arc::new(loader.load_grammars(file, package, depot)?);
+        ask::run_alone(ask::answer(&loaded, grammars::SAMPLE_SERVICE, ""))?.map(drop)
+    };
+    depot::set_up(file, sha256, directory, &check)
+}
+
 /// Returns the functions of the interface that a component imports.
-fn calls(component: &Component) -> Vec<(String, String)> {
+fn calls(component: &Component) -> Vec<String> {
     let engine = component.engine();
     let mut calls = Vec::new();
     for (name, item) in component.component_type().imports(engine) {
@@ -128,7 +109,7 @@ fn calls(component: &Component) -> Vec<(String, String)> {
         if let (Some(interface), ComponentItem::ComponentInstance(instance)) = (interface, item.ty)
         {
             let functions = instance.exports(engine);
-            calls.extend(functions.map(|(name, _)| (interface.to_owned(), name.to_owned())));
+            calls.extend(functions.map(|(name, _)| format!("{interface}.{name}")));
         }
     }
     calls
@@ -136,31 +117,35 @@ fn calls(component: &Component) -> Vec<(String, String)> {
 
 /// Returns what the imports say about the permissions. They prove that a function is not called,
 /// but never that it is.
-fn compare(wants: &[Cap], imports: &[(String, String)]) -> Vec<String> {
-    let is_imported = |interface: &str, function: &str| {
-        let mut imports = imports.iter();
-        imports.any(|(of, name)| of == interface && name == function)
-    };
+fn compare(wants: &[Cap], imports: &[String]) -> Vec<String> {
+    let is_imported = |function: &str| imports.iter().any(|name| name == function);
+    let imported = || CALLS.iter().filter(|(function, _)| is_imported(function));
     let mut lines = Vec::new();
+
     // A runtime such as Python's imports whole interfaces, whatever the tool does with them.
-    let session = NEEDS
+    let mut of_session = CALLS
         .iter()
-        .filter(|(interface, ..)| *interface == "session");
-    let found: Vec<_> = session.map(|(of, name, _)| is_imported(of, name)).collect();
-    if found.contains(&true) && found.contains(&false) {
-        for (interface, function, caps) in NEEDS {
-            if is_imported(interface, function) && !caps.iter().any(|cap| wants.contains(cap)) {
-                let names: Vec<&str> = caps.iter().map(|cap| cap.name()).collect();
+        .filter(|(function, _)| function.starts_with("session."));
+    let is_selective = of_session
+        .clone()
+        .any(|(function, _)| is_imported(function))
+        && !of_session.all(|(function, _)| is_imported(function));
+    if is_selective {
+        for (function, needs) in imported() {
+            for caps in needs
+                .iter()
+                .filter(|caps| !caps.iter().any(|cap| wants.contains(cap)))
+            {
+                let names = Vec::from_iter(caps.iter().map(|cap| cap.name())).join(" or ");
                 lines.push(format!(
-                    "it imports {interface}.{function}; a call needs the permission {}",
-                    names.join(" or ")
+                    "it imports {function}; a call needs the permission {names}"
                 ));
             }
         }
     }
+
     for want in wants.iter().filter(|want| FULLY_LISTED.contains(want)) {
-        let mut users = NEEDS.iter().filter(|(.., caps)| caps.contains(want));
-        if !users.any(|(interface, function, _)| is_imported(interface, function)) {
+        if !imported().any(|(_, needs)| needs.concat().contains(want)) {
             let name = want.name();
             lines.push(format!(
                 "it requests {name} but calls nothing that needs it"
@@ -174,14 +159,16 @@ fn compare(wants: &[Cap], imports: &[(String, String)]) -> Vec<String> {
 mod tests {
     use super::*;
 
-    fn compare(wants: &[Cap], imports: &[(&str, &str)]) -> Vec<String> {
-        let imports = imports.iter().map(|&(of, name)| (of.into(), name.into()));
-        super::compare(wants, &imports.collect::<Vec<_>>())
+    fn compare(wants: &[Cap], imports: &[&str]) -> Vec<String> {
+        super::compare(
+            wants,
+            &Vec::from_iter(imports.iter().map(|&name| name.into())),
+        )
     }
 
     #[test]
     fn a_function_that_is_not_imported_is_not_called() {
-        let imports = [("session", "read"), ("desk", "notify")];
+        let imports = ["session.read", "desk.notify"];
         assert_eq!(
             compare(&[Cap::Follow, Cap::Run], &imports),
             [
@@ -193,9 +180,9 @@ mod tests {
 
     #[test]
     fn nothing_is_claimed_without_evidence() {
-        let everything = NEEDS.map(|(interface, function, _)| (interface, function));
+        let everything = Vec::from_iter(CALLS.iter().map(|(function, _)| *function));
         assert!(compare(&[], &everything).is_empty());
-        assert!(compare(&[Cap::Run], &[("project", "check-program")]).is_empty());
+        assert!(compare(&[Cap::Run], &["project.check-program"]).is_empty());
         // These also govern events, the locations in pickers and WASI.
         assert!(compare(&[Cap::Follow, Cap::Get, Cap::Open, Cap::ReadDir], &[]).is_empty());
     }

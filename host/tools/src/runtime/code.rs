@@ -7,6 +7,8 @@ use apex_daemon::tasks;
 use tokio::sync::OnceCell;
 
 use super::loader::{Loaded, Loader};
+use super::{ask, grammars};
+use crate::packages::depot::Depot;
 use crate::packages::manifest::Manifest;
 use crate::packages::package::Package;
 
@@ -17,16 +19,27 @@ pub(crate) struct Source {
     pub(super) package: Arc<Package>,
     /// The text of a one-file tool. A component comes from the cache, or else from its file.
     pub(super) script: Option<Arc<[u8]>>,
+    pub(super) depot: Depot,
 }
 
 impl Source {
     /// Loads it on a thread that may block.
     pub(super) async fn load(self, loader: Arc<Loader>) -> Result<Arc<Loaded>, String> {
-        let load = move || loader.load_package(&self.path, self.script.as_deref(), &self.package);
-        match tasks::run_blocking(load).await {
-            Ok(loaded) => loaded.map(Arc::new),
-            Err(error) => Err(format!("compilation failed: {error}")),
+        let (path, package) = (self.path.clone(), Arc::clone(&self.package));
+        let own = Arc::clone(&loader);
+        let load = move || match self.package.manifest.has_grammars() {
+            true => own.load_grammars(&self.path, &self.package, &self.depot),
+            false => own.load_package(&self.path, self.script.as_deref(), &self.package),
+        };
+        let loaded = tasks::run_blocking(load).await;
+        let loaded = Arc::new(loaded.map_err(|error| format!("compilation failed: {error}"))??);
+
+        // Only the engine can tell whether queries suit their grammar.
+        if package.manifest.has_grammars() && !loader.is_checked(&path, &package) {
+            ask::answer(&loaded, grammars::SAMPLE_SERVICE, "").await?;
+            loader.mark_checked(&path, &package);
         }
+        Ok(loaded)
     }
 }
 

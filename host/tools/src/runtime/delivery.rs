@@ -7,6 +7,7 @@ use wasmtime::Store;
 use wasmtime::component::{Instance, InstancePre, TypedFunc};
 
 use super::bindings::{Entry, Result};
+use super::edit_causes::BatchCauses;
 use super::exports::find;
 use super::guest::Guest;
 use super::listeners::Listeners;
@@ -48,7 +49,7 @@ impl Receivers {
 
     pub(super) fn receives(&self, item: &BatchItem) -> bool {
         match item {
-            BatchItem::Entry(_) => self.apply.is_some(),
+            BatchItem::Entry(_) | BatchItem::Edit(..) => self.apply.is_some(),
             BatchItem::Side(event) => self.listeners.receives(event),
         }
     }
@@ -59,6 +60,7 @@ impl Receivers {
         store: &mut Store<Data>,
         batch: Vec<BatchItem>,
     ) -> wasmtime::Result<Result> {
+        store.data_mut().own_mut::<Guest>().edit_causes = BatchCauses::new(&batch);
         let received = batch.into_iter().filter(|item| self.receives(item));
         let mut parts = split(received).into_iter().peekable();
 
@@ -74,6 +76,7 @@ impl Receivers {
                 (Part::Entries(_), None) => {}
             }
         }
+        store.data_mut().own_mut::<Guest>().edit_causes = BatchCauses::default();
         Ok(result)
     }
 }
@@ -83,8 +86,10 @@ fn split(batch: impl Iterator<Item = BatchItem>) -> Vec<Part> {
     let mut parts = Vec::new();
     for item in batch {
         match (item, parts.last_mut()) {
-            (BatchItem::Entry(entry), Some(Part::Entries(entries))) => entries.push(entry),
-            (BatchItem::Entry(entry), _) => parts.push(Part::Entries(vec![entry])),
+            (BatchItem::Entry(entry) | BatchItem::Edit(entry, _), last) => match last {
+                Some(Part::Entries(entries)) => entries.push(entry),
+                _ => parts.push(Part::Entries(vec![entry])),
+            },
             (BatchItem::Side(event), _) => parts.push(Part::Side(event)),
         }
     }

@@ -52,10 +52,13 @@ impl ToolEngine {
 
 /// Returns an engine with the settings for tools. The caller must advance its epoch.
 ///
+/// It refuses the asynchronous components of WASI 0.3. Their tasks could outlive the call whose
+/// time is limited, and keeping track of tasks would slow every call of every tool.
+///
 /// # Errors
 /// When this machine cannot run WebAssembly.
 pub fn engine() -> wasmtime::Result<Engine> {
-    Engine::new(config().epoch_interruption(true))
+    Engine::new(config().epoch_interruption(true).concurrency_support(false))
 }
 
 /// Returns an engine for filters. A signal stops them, so their code needs no checks of the epoch.
@@ -63,11 +66,10 @@ pub(super) fn filter_engine() -> wasmtime::Result<Engine> {
     Engine::new(&config())
 }
 
-/// Keeps wasmtime's default proposals, except the asynchronous components of WASI 0.3.
+/// Keeps wasmtime's default proposals.
 fn config() -> Config {
     let mut config = Config::new();
     config
-        .concurrency_support(false)
         .max_wasm_stack(limits::WASM_STACK_LEN)
         .async_stack_size(limits::ASYNC_STACK_LEN)
         .wasm_backtrace_details(WasmBacktraceDetails::Enable);
@@ -268,6 +270,17 @@ mod tests {
         assert!(meter.refused() > 0 && (2 << 20..=4 << 20).contains(&meter.len));
         let (error, _) = run("churn", 20);
         assert_eq!(error.downcast_ref(), Some(&wasmtime::Trap::Interrupt));
+    }
+
+    #[test]
+    fn only_filters_can_be_asynchronous() {
+        // `(component (type (stream u8)))`.
+        let bytes = b"\0asm\x0d\0\x01\0\x07\x04\x01\x66\x01\x7d";
+        let compiles = |engine: &Engine| wasmtime::component::Component::new(engine, bytes).is_ok();
+        assert!(compiles(&filter_engine().unwrap()));
+
+        let for_tools = engine().unwrap();
+        assert!(!compiles(&for_tools) && !for_tools.get_concurrency_support());
     }
 
     /// `(module (func (loop (br 0))) (start 0))`.

@@ -7,20 +7,27 @@ use apex_replica::bytes::Bytes;
 use apex_replica::ids::{AttachmentId, BufferId, GroupId, Seq, Shard, TermId, ViewId, WindowId};
 use apex_replica::log::{Record, SharedRecord};
 use apex_replica::model::buffer::{Buffer, Effect};
+use apex_replica::model::card::Profile;
 use apex_replica::model::entry::{
     BufferKind, BufferOp, Exec, LayoutOp, MetaOp, Op, SaveCause, TermLine, TermOp,
 };
+use apex_replica::model::packaged::Packaged;
 use apex_replica::model::preset;
 use apex_replica::model::records::{
-    self, ANSWERS_OFFERS, PROJECT_MARKERS, PROJECT_SETTING, TOOL_LANGUAGES, TOOL_ROLE,
+    self, ANSWERS_OFFERS, Codec as _, PROJECT_MARKERS, PROJECT_SETTING, TOOL_LANGUAGES,
+    TOOL_PROFILE,
 };
 use apex_replica::model::state::State;
 use apex_replica::model::tool::ToolRole;
+use apex_replica::settings::conventions::{ConventionKey, Topic};
 use apex_replica::settings::language::{self, Property};
+use apex_replica::settings::roles;
 use apex_replica::text::Span;
 use apex_replica::text::edit::Splice;
 
+use super::bindings::wit::session::EditCause;
 use super::bindings::{Entry, Event, wit::types as wit};
+use super::edit_causes::cause_of;
 use super::side_event::{BatchItem, SideEvent};
 use crate::packages::start::FileEvent;
 
@@ -57,6 +64,25 @@ struct Converted {
     /// An Undo has one for each step.
     items: Vec<BatchItem>,
     name: Option<String>,
+    /// Whether the entry has changed the roles in a tool's card.
+    moves_roles: bool,
+}
+
+/// Returns whether an entry changes a tool's roles, given the state before it. Most changes of a
+/// card do not, such as each start of its tool.
+pub(super) fn moves_roles(op: &Op, before: &State) -> bool {
+    let Op::Meta(MetaOp::Setting { key, value }) = op else {
+        return false;
+    };
+    let Some(tool) = TOOL_PROFILE.parameter(key) else {
+        return false;
+    };
+
+    let new = value
+        .as_deref()
+        .and_then(Profile::decode)
+        .unwrap_or_default();
+    new.roles != roles::profile(before.meta(), tool).roles
 }
 
 /// Returns the name of a shard that is a secret buffer.
@@ -70,7 +96,11 @@ pub(super) fn secret_name(state: &State, shard: Shard) -> Option<&str> {
 impl ToolEvent {
     /// Prepares a record, given its effect on a buffer and the state right after it.
     #[must_use]
-    pub fn new(record: &SharedRecord, (effect, state): (&Effect, &State)) -> Self {
+    pub fn new(
+        record: &SharedRecord,
+        (effect, state): (&Effect, &State),
+        moves_roles: bool,
+    ) -> Self {
         let (shard, entry) = (record.shard, &record.entry);
         let author = entry.origin.map_or(entry.attachment, |it| it.author);
         let body = match (&entry.op, shard) {
@@ -85,19 +115,27 @@ impl ToolEvent {
             }
             _ => {
                 let shard: Arc<str> = shard.to_string().into();
-                let wrap = |event| Entry::new(Arc::clone(&shard), entry.seq, author, event);
+                let wrap = |event| {
+                    let item = Entry::new(Arc::clone(&shard), entry.seq, author, event);
+                    match (&item.event, record.shard) {
+                        (Event::Edited(_), Shard::Buffer(id)) => {
+                            BatchItem::Edit(item, cause_of(entry, id, state))
+                        }
+                        _ => BatchItem::Entry(item),
+                    }
+                };
                 let items = match side_event(record) {
                     Some(event) => vec![event.into()],
                     None => convert(record, effect, state)
                         .into_iter()
                         .map(wrap)
-                        .map(BatchItem::Entry)
                         .collect(),
                 };
                 Body::Converted(Box::new(Converted {
                     record: record.clone(),
                     items,
                     name: new_name(record, state),
+                    moves_roles,
                 }))
             }
         };
@@ -144,9 +182,15 @@ impl ToolEvent {
         let Some(MetaOp::Setting { key, .. }) = self.meta_op() else {
             return false;
         };
-        let moves_roles =
-            TOOL_ROLE.parameter(key).is_some() || PROJECT_MARKERS.parameter(key).is_some();
-        if moves_roles || TOOL_LANGUAGES.parameter(key).is_some() {
+        let moves_roles = self.converted().is_some_and(|entry| entry.moves_roles)
+            || PROJECT_MARKERS.parameter(key).is_some();
+        let is_packaged = matches!(
+            records::PACKAGED.parameter(key),
+            Some(Packaged::Property { .. } | Packaged::Convention(_) | Packaged::Programs)
+        );
+        let is_sign =
+            ConventionKey::parse(key).is_some_and(|key| key.topic == Topic::FormatterSign);
+        if moves_roles || is_packaged || is_sign || TOOL_LANGUAGES.parameter(key).is_some() {
             return true;
         }
         let key = PROJECT_SETTING
@@ -230,19 +274,22 @@ impl ToolEvent {
         let edit = match &self.body {
             Body::Keystroke(edit, at, text) => {
                 let (at, text) = ((*at).into(), String::from_utf8_lossy(text).into_owned());
-                Some(edit.event_of(vec![wit::Splice { at, text }]))
+                Some((edit.event_of(vec![wit::Splice { at, text }]), edit.cause))
             }
             Body::Edit(edit, record) => match &record.entry.op {
-                Op::Buffer(BufferOp::Edit { splices, .. }) => Some(edit.event(splices)),
+                Op::Buffer(BufferOp::Edit { splices, .. }) => {
+                    Some((edit.event(splices), edit.cause))
+                }
                 _ => None,
             },
             Body::Converted(_) => None,
         };
-        let edit = edit.map(|event| Entry::new(Arc::clone(shard), self.seq, self.author, event));
+        let edit = edit.map(|(event, cause)| {
+            let entry = Entry::new(Arc::clone(shard), self.seq, self.author, event);
+            BatchItem::Edit(entry, cause)
+        });
         let converted = self.converted().into_iter().flat_map(|it| &it.items);
-        edit.map(BatchItem::Entry)
-            .into_iter()
-            .chain(converted.cloned())
+        edit.into_iter().chain(converted.cloned())
     }
 
     /// Returns the last entry for a buffer that this entry deleted.
@@ -273,7 +320,7 @@ struct Edit {
     /// The version after the edit.
     version: u64,
     group: u64,
-    is_undo: bool,
+    cause: EditCause,
     is_by_proposal: bool,
 }
 
@@ -283,7 +330,7 @@ impl Edit {
             buffer,
             version: state.buffer(buffer).map_or(0, |it| it.version().raw()),
             group: group.map_or(0, GroupId::raw),
-            is_undo: false,
+            cause: cause_of(&record.entry, buffer, state),
             is_by_proposal: record.entry.origin.is_some(),
         }
     }
@@ -303,7 +350,7 @@ impl Edit {
             after: self.version,
             splices,
             group: self.group,
-            undo: self.is_undo,
+            undo: matches!(self.cause, EditCause::Undo | EditCause::Redo),
             by_proposal: self.is_by_proposal,
         })
     }
@@ -346,7 +393,7 @@ fn convert(record: &Record, effect: &Effect, state: &State) -> Vec<Event> {
         (BufferOp::Name { group, .. }, _) => vec![edit(*group).event(&[]), named()],
         (BufferOp::Undo { group, .. } | BufferOp::Redo { group, .. }, Effect::Steps(steps)) => {
             let mut step = edit(Some(*group));
-            (step.is_undo, step.version) = (true, step.version.saturating_sub(steps.len() as u64));
+            step.version = step.version.saturating_sub(steps.len() as u64);
             let edits = steps.iter().map(|splices| {
                 step.version += 1;
                 step.event(splices)
@@ -419,10 +466,8 @@ fn opened(buffer: BufferId, window: WindowId, is_open: bool) -> Event {
 fn is_for_uis(key: &str) -> bool {
     ANSWERS_OFFERS.parameter(key).is_some()
         || records::TOOL_STARTED.parameter(key).is_some()
-        || records::TOOL_STANDING.parameter(key).is_some()
-        || records::TOOL_WORDS.parameter(key).is_some()
-        || records::CANDIDATE_WORDS.parameter(key).is_some()
-        || records::REPLACED_WORDS.parameter(key).is_some()
+        || records::TOOL_CARD.parameter(key).is_some()
+        || records::PACKAGED.parameter(key).is_some()
         || records::UNRECORDED.parameter(key).is_some()
         || key == records::TOOLS_UNLISTED.key()
         || key == records::FILE_PROGRESS.key()

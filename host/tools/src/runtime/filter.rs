@@ -10,10 +10,11 @@ use apex_daemon::project::protection::{Protection, Protections};
 use apex_daemon::storage::files::{self, name_of};
 use apex_daemon::trust::TrustStore;
 use apex_wasi::guard::IsProtected;
-use apex_wasi::program::{run_component, run_module};
-use wasmtime::component::Component;
+use apex_wasi::p3::NoNetwork;
+use apex_wasi::program::{self, run_component, run_module};
+use wasmtime::component::{Component, ResourceTableError};
 use wasmtime::{Engine, Module, StoreLimitsBuilder, ThrownException, Trap, WasmBacktrace};
-use wasmtime_wasi::{I32Exit, WasiCtxBuilder};
+use wasmtime_wasi::I32Exit;
 
 use super::engine::filter_engine;
 use super::postmortem;
@@ -30,6 +31,8 @@ use crate::permissions::{prompt, trust_gate};
 /// The exit code after a trap, as in wasmtime: that of a native program which aborts.
 const ABORTED: i32 = 134;
 const FAILED: i32 = 1;
+const TOO_MANY_HANDLES: &str =
+    "it was stopped with too many streams, tasks or files open; it must close some first";
 
 enum Compiled {
     Component(Component),
@@ -63,11 +66,7 @@ pub fn run(paths: &Paths, file: &Path, arguments: &[&str]) -> Result<i32, String
     let name = file.file_stem().unwrap_or_default().to_string_lossy();
     let package = Package::of_filter(file, &outline)?;
     let permissions = permissions(paths, file, package.as_ref())?;
-    let mut wasi = WasiCtxBuilder::new();
-    wasi.allow_blocking_current_thread(true)
-        .inherit_stdio()
-        .arg(&name)
-        .args(arguments);
+    let mut wasi = program::context(&name, arguments);
     permissions.admit(&mut wasi, true)?;
 
     let asked_len = package.and_then(|package| package.manifest.memory_len.try_into().ok());
@@ -150,14 +149,17 @@ fn exit_code(name: &str, error: &wasmtime::Error) -> Result<i32, String> {
         return Ok(*code);
     }
 
-    let code = if error.is::<Trap>() {
-        ABORTED
+    let (code, description) = if let Some(refusal) = error.downcast_ref::<NoNetwork>() {
+        (FAILED, refusal.to_string())
+    } else if let Some(ResourceTableError::Full) = error.downcast_ref() {
+        (FAILED, TOO_MANY_HANDLES.into())
+    } else if error.is::<Trap>() {
+        (ABORTED, postmortem::describe(error, &[]))
     } else if error.is::<WasmBacktrace>() || error.is::<ThrownException>() {
-        FAILED
+        (FAILED, postmortem::describe(error, &[]))
     } else {
         return Err(format!("{error:#}"));
     };
-    let description = postmortem::describe(error, &[]);
     // If nobody reads this, the exit code still tells.
     drop(writeln!(std::io::stderr(), "{name}: {description}"));
     Ok(code)

@@ -34,6 +34,7 @@ use super::children::Children;
 use super::consoles::ConsoleCalls;
 use super::decorator::Decorator;
 use super::descriptors::Descriptors;
+use super::edit_causes::BatchCauses;
 use super::effects::{Action, CommandResult, Effect};
 use super::engine::Meter;
 use super::exports::Callback;
@@ -48,10 +49,13 @@ use super::segments::Segments;
 use super::services::{Deferred, Directory, Provider};
 use super::storage::Storage;
 use super::stream::{ChildEvent, Stream};
+use super::suspects::Suspects;
 use crate::limits;
 use crate::log::{Printed, ToolLog, visible};
 use crate::packages::owner::Owner;
 use crate::packages::roles::Provision;
+use crate::packages::supplies::Supplies;
+use crate::permissions::calls;
 use crate::permissions::capability::Cap;
 use crate::permissions::live::{Permissions, check_unreserved};
 use crate::permissions::prompt::plain;
@@ -85,6 +89,7 @@ pub(super) struct Identity {
     pub(super) link: SessionLink,
     pub(super) port: ToolPort,
     pub(super) counters: Arc<Counters>,
+    pub(super) suspects: Arc<Suspects>,
     pub(super) services: Directory,
     /// `None` in a dry run.
     pub(super) owner: Option<Arc<Owner>>,
@@ -94,6 +99,14 @@ impl Identity {
     /// Returns the roles in the tool's manifest. A dry run has none.
     pub(super) fn roles(&self) -> impl Iterator<Item = (&ToolRole, &Provision)> {
         self.owner.iter().flat_map(|it| &it.package.manifest.roles)
+    }
+
+    /// Returns what the granted packages supply. A dry run gets nothing.
+    pub(super) fn supplies(&self) -> Supplies {
+        self.owner
+            .as_ref()
+            .map(|it| it.supplies.clone())
+            .unwrap_or_default()
     }
 
     pub(super) fn provides(&self, role: ToolRole) -> bool {
@@ -161,6 +174,7 @@ pub struct Guest {
     pub(super) identity: Arc<Identity>,
     /// Whether another part of the batch follows the current call.
     pub(super) batch_continues: bool,
+    pub(super) edit_causes: BatchCauses,
     pub(super) meter: Meter,
     /// The state that the current call sees.
     pub(super) state: Arc<State>,
@@ -208,6 +222,7 @@ impl Guest {
     pub(super) fn new(identity: Arc<Identity>, state: Arc<State>, meter: Meter) -> Self {
         Self {
             batch_continues: false,
+            edit_causes: BatchCauses::default(),
             meter,
             state,
             effects: Vec::new(),
@@ -274,6 +289,7 @@ impl Guest {
         self.lack_of_trust = None;
         self.stderr.forget_tail();
         self.identity.log.begin_call();
+        self.identity.suspects.examine(None);
     }
 
     pub(super) fn check(&self, cap: Cap, subject: &str) -> Result {
@@ -287,6 +303,21 @@ impl Guest {
             self.identity.check_secret_buffer(name)?;
         }
         Ok(())
+    }
+
+    /// Checks that the tool has what a function needs, with any scope.
+    pub(super) fn require(&self, function: &str) -> Result {
+        let needs = calls::needs_of(function).expect("every function has a row");
+        needs.iter().try_for_each(|alternatives| {
+            if alternatives.iter().any(|cap| self.check_any(*cap).is_ok()) {
+                return Ok(());
+            }
+            match alternatives[0] {
+                // This denial also says whether the user may still grant it.
+                cap if cap.check_scope("").is_ok() => self.check(cap, ""),
+                cap => self.check_any(cap),
+            }
+        })
     }
 
     /// Checks that the tool has a capability, with any scope.

@@ -38,6 +38,7 @@ mod terminal;
 mod timeline;
 mod wasi;
 
+pub(super) use self::config::configured_for_trial;
 pub(super) use self::consoles::may_use as may_use_console;
 pub(super) use self::highlighting::Job as HighlightJob;
 pub(super) use self::input::events as input_events;

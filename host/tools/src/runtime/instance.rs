@@ -18,7 +18,7 @@ use super::bindings::exports::lifecycle::Interest;
 use super::bindings::exports::service_provider::ServiceCall;
 use super::bindings::wit::types::Executed;
 use super::bindings::{self, Code};
-use super::call_timer::{Overrun, within};
+use super::call_timer::{Overrun, TimeLimits, within};
 use super::delivery::Receivers;
 use super::descriptors::Findings;
 use super::exports::{Callback, Exports};
@@ -40,24 +40,37 @@ pub(super) enum Crash {
     Memory(u64),
     #[error("it trapped: {0}")]
     Trap(String),
+    /// A long call for the command with this name was abandoned. The tool is not at fault.
+    #[error("{0} was cancelled")]
+    Cancelled(String),
+}
+
+/// The time that a call may take.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Budget {
+    /// The manifest's `call-ms`.
+    Usual,
+    /// The little time that a stopping tool gets.
+    Brief,
+    /// For the work on a command, which the user can cancel instead.
+    Unlimited,
 }
 
 /// The result of a call in which the tool can return an error of its own.
 type Answer<T> = Result<bindings::Result<T>, Crash>;
 
-/// Calls a method on the sandbox's store, within the usual limits or a shorter wall-clock time.
+/// Calls a method on the sandbox's store, within the usual budget or the given one.
 macro_rules! call {
     ($sandbox:expr, $export:expr, $method:ident($($argument:expr),*)) => {
-        call!($sandbox, $export, $method($($argument),*), $sandbox.wall_ms())
+        call!($sandbox, $export, $method($($argument),*), Budget::Usual)
     };
-    ($sandbox:expr, $export:expr, $method:ident($($argument:expr),*), $wall_ms:expr) => {{
-        let cpu_ms = Deadline::ToolCall.scale($sandbox.loaded.manifest.call_ms);
-        let wall_ms = Deadline::ToolCall.scale($wall_ms);
+    ($sandbox:expr, $export:expr, $method:ident($($argument:expr),*), $budget:expr) => {{
+        let limits = $sandbox.time_limits($budget);
         let _running = $sandbox.loaded.clock.run();
         $sandbox.begin_call();
         let result = {
             let call = pin!($export.$method(&mut $sandbox.store, $($argument),*));
-            within(cpu_ms, wall_ms, call, &$sandbox.busy_ns).await
+            within(limits, call, &$sandbox.busy_ns).await
         };
         $sandbox.end_call();
         result.map_err(Crash::from).and_then(|it| it.map_err(|trap| $sandbox.explain(&trap)))
@@ -118,10 +131,10 @@ impl Instance {
             sandbox, exports, ..
         } = self;
         let saved = match &exports.transfer {
-            Some(transfer) => call!(sandbox, transfer, call_suspend(), limits::STOP_MS).ok(),
+            Some(transfer) => call!(sandbox, transfer, call_suspend(), Budget::Brief).ok(),
             None => None,
         };
-        if call!(sandbox, exports.lifecycle, call_stop(), limits::STOP_MS).is_ok() {
+        if call!(sandbox, exports.lifecycle, call_stop(), Budget::Brief).is_ok() {
             let guest = self.guest();
             for warning in guest.save_values().await {
                 guest.identity.log.push_host(&warning);
@@ -130,8 +143,8 @@ impl Instance {
         saved
     }
 
-    pub(super) async fn apply(&mut self, batch: Vec<BatchItem>) -> Answer<()> {
-        call!(self.sandbox, self.receivers, deliver(batch))
+    pub(super) async fn apply(&mut self, batch: Vec<BatchItem>, budget: Budget) -> Answer<()> {
+        call!(self.sandbox, self.receivers, deliver(batch), budget)
     }
 
     pub(super) async fn list_commands(&mut self) -> Result<Vec<Command>, Crash> {
@@ -142,9 +155,14 @@ impl Instance {
     }
 
     /// Runs a command, and returns whether it has finished.
-    pub(super) async fn run(&mut self, name: &str, executed: &Executed) -> Answer<bool> {
+    pub(super) async fn run(
+        &mut self,
+        name: &str,
+        executed: &Executed,
+        budget: Budget,
+    ) -> Answer<bool> {
         match &self.exports.commands {
-            Some(commands) => call!(self.sandbox, commands, call_run(name, executed)),
+            Some(commands) => call!(self.sandbox, commands, call_run(name, executed), budget),
             None => Ok(Ok(true)),
         }
     }
@@ -175,8 +193,12 @@ impl Instance {
     }
 
     /// See [`Exports::call`].
-    pub(super) async fn callback(&mut self, callback: &Callback) -> Result<bool, Crash> {
-        call!(self.sandbox, self.exports, call(callback))
+    pub(super) async fn callback(
+        &mut self,
+        callback: &Callback,
+        budget: Budget,
+    ) -> Result<bool, Crash> {
+        call!(self.sandbox, self.exports, call(callback), budget)
     }
 }
 
@@ -215,8 +237,17 @@ impl Sandbox {
         }
     }
 
-    fn wall_ms(&self) -> u64 {
-        self.loaded.manifest.call_ms * limits::CALL_WALL_FACTOR
+    fn time_limits(&self, budget: Budget) -> Option<TimeLimits> {
+        let cpu_ms = self.loaded.manifest.call_ms;
+        let wall_ms = match budget {
+            Budget::Usual => cpu_ms * limits::CALL_WALL_FACTOR,
+            Budget::Brief => limits::STOP_MS,
+            Budget::Unlimited => return None,
+        };
+        Some(TimeLimits {
+            cpu_ms: Deadline::ToolCall.scale(cpu_ms),
+            wall_ms: Deadline::ToolCall.scale(wall_ms),
+        })
     }
 
     fn begin_call(&mut self) {

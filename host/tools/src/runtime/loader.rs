@@ -8,8 +8,8 @@ use apex_daemon::lock::lock;
 use apex_sys::allocator;
 use apex_wasi::data::{self, Data};
 use tokio::sync::Semaphore;
-use wasmtime::Engine;
 use wasmtime::component::{Component, HasSelf, InstancePre, Linker};
+use wasmtime::{Engine, Module};
 
 use super::bindings::{FullTool, exports};
 use super::clock::Clock;
@@ -17,13 +17,14 @@ use super::engine::{ToolEngine, filter_engine};
 use super::exports::find;
 use super::guest::Guest;
 use super::script::Script;
-use super::{filter, imports};
-use crate::interface;
+use super::{filter, grammars, imports};
 use crate::packages::cache::Cache;
+use crate::packages::depot::Depot;
 use crate::packages::manifest::Manifest;
 use crate::packages::package::Package;
 use crate::packages::receipts::{Receipts, Stamp};
-use crate::packages::{diagnosis, script, watch};
+use crate::packages::{bundled, diagnosis, script, watch};
+use crate::{hash, interface};
 
 /// Compiles and links tools, on all cores but one.
 pub struct Loader {
@@ -187,9 +188,13 @@ impl Loader {
             return None;
         }
 
-        let sha256 = match is_program || script::is_script(file) {
-            true => self.receipts().outline(&script::find_engine()?).ok()?.0,
-            false => package.sha256.clone(),
+        let sha256 = if package.manifest.has_grammars() {
+            let (engine, _) = self.receipts().outline(&bundled::highlighter()?).ok()?;
+            hash_with_grammars(&engine, &package.manifest)
+        } else if is_program || script::is_script(file) {
+            self.receipts().outline(&script::find_engine()?).ok()?.0
+        } else {
+            package.sha256.clone()
         };
         self.cache
             .contains(self.engine(), &sha256)
@@ -218,16 +223,66 @@ impl Loader {
             if let Some(script) = &script {
                 script.check(&pre, self.engine.clock(), manifest.memory_len)?;
             }
-            if let Some((program, code)) = self.program.zip(self.cached_hash(file, package)) {
-                self.receipts()
-                    .put(&package.sha256, program, code.as_bytes());
-            }
-            allocator::release_free_memory();
+            self.mark_checked(file, package);
         }
         Ok(Loaded {
             script,
             ..self.loaded(pre, &package.sha256, manifest.clone())
         })
+    }
+
+    /// Notes that a version is known to load.
+    pub(super) fn mark_checked(&self, file: &Path, package: &Package) {
+        if let Some((program, code)) = self.program.zip(self.cached_hash(file, package)) {
+            self.receipts()
+                .put(&package.sha256, program, code.as_bytes());
+        }
+        allocator::release_free_memory();
+    }
+
+    /// Loads a package with grammars: the bundled highlighter, with those linked into it.
+    pub(super) fn load_grammars(
+        &self,
+        file: &Path,
+        package: &Package,
+        depot: &Depot,
+    ) -> Result<Loaded, String> {
+        let unusable = || "its grammars need the bundled tools; run `apex tool install --bundled`";
+        let highlighter = bundled::highlighter().ok_or_else(unusable)?;
+        let (sha256, _) = self
+            .receipts()
+            .outline(&highlighter)
+            .map_err(|_| unusable())?;
+        let bytes = watch::read_version(&highlighter, &sha256)?;
+        let engine = grammars::Engine::read(&bytes).ok_or_else(unusable)?;
+
+        let manifest = &package.manifest;
+        let contents = watch::read_version(file, &package.sha256)?;
+        let invalid = |error: wasmtime::Error| format!("its grammar is invalid: {error:#}");
+        let mut linker = self.linker.clone();
+        for import in grammars::imports(&engine, manifest, &contents, depot)? {
+            let module = &import.module;
+            let module: Module = self
+                .cache
+                .image(self.engine(), module, &hash::sha256(module))
+                .map_err(invalid)?;
+            linker
+                .root()
+                .module(&import.name, &module)
+                .map_err(invalid)?;
+        }
+
+        let sha256 = hash_with_grammars(&sha256, manifest);
+        let component = match self.cache.load::<Component>(self.engine(), &sha256) {
+            Some(component) => component,
+            None => {
+                let extended = engine.extended(manifest.data.grammars.len());
+                self.compile(&extended, &sha256)
+                    .map_err(|error| error.to_string())?
+            }
+        };
+        let pre = linker.instantiate_pre(&component).map_err(invalid)?;
+        Ok(self.loaded(pre, &package.sha256, manifest.clone()))
     }
 
     fn script_engine(&self, file: Option<&Path>) -> Result<InstancePre<Data>, String> {
@@ -312,15 +367,30 @@ impl Loader {
             let package = Package::of(&contents)?;
             let loader = Self::new(cache)?;
             let text = script::is_script(file).then_some(&*contents.bytes);
-            let loaded = loader.load_package(file, text, &package)?;
+            let loaded = if package.manifest.has_grammars() {
+                let depot = Depot::new(cache.join("grammars"));
+                depot.fetch_grammars(&package.manifest.data, &|_| {})?;
+                loader.load_grammars(file, &package, &depot)?
+            } else {
+                loader.load_package(file, text, &package)?
+            };
             Ok((loader, loaded))
         };
         load().map_err(|error| about_file(file, &error.to_string()))
     }
 }
 
+/// Returns the name in the cache of the highlighter with this hash, once it is extended for the
+/// grammars of a manifest.
+fn hash_with_grammars(highlighter: &str, manifest: &Manifest) -> String {
+    hash::sha256(format!(
+        "{highlighter} with {} grammars",
+        manifest.data.grammars.len()
+    ))
+}
+
 /// Prefixes a message with its file, unless it starts with that already, as a script's errors do.
-fn about_file(file: &Path, why: &str) -> String {
+pub(super) fn about_file(file: &Path, why: &str) -> String {
     let real = file.canonicalize().unwrap_or_else(|_| file.to_owned());
     let starts_with = |path: &Path| why.starts_with(&format!("{}:", path.display()));
     if starts_with(file) || starts_with(&real) {

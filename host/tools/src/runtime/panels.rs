@@ -29,7 +29,6 @@ use apex_replica::protocol::call::SelectionList;
 use self::past::Past;
 use self::rows::PlacedRow;
 pub(super) use self::rows::{Rows, STYLE_LEN_MAX};
-pub(super) use self::table::plain;
 
 /// The most bytes of rows that are kept for the versions that proposals will produce.
 const EXPECTED_LEN_MAX: usize = 16 << 20;

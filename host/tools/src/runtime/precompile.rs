@@ -34,6 +34,10 @@ fn compile(loader: &Loader, file: &Path, announce: impl Fn()) -> Result<(), Stri
         return Ok(());
     }
     let package = Package::of(&contents)?;
+    // Grammars are compiled when their language is first shown.
+    if package.manifest.has_grammars() || package.is_only_data(&contents.bytes) {
+        return Ok(());
+    }
     if !loader.is_compiled(file, &package) {
         announce();
     }

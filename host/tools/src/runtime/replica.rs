@@ -127,6 +127,7 @@ impl Replica {
 
     fn apply_one(&mut self, record: &SharedRecord) -> Result<ToolEvent, ReplicaError> {
         let (shard, seq) = (record.shard, record.entry.seq);
+        let moves_roles = super::events::moves_roles(&record.entry.op, &self.state);
         let effect = self.state.apply(shard, &record.entry);
         let effect = effect.map_err(|error| ReplicaError::Apply(shard, seq, error))?;
         let chain = self.chains.entry(shard).or_default();
@@ -139,7 +140,7 @@ impl Replica {
         {
             self.state.share_buffer(id, buffer);
         }
-        let told = ToolEvent::new(record, (&effect, &self.state));
+        let told = ToolEvent::new(record, (&effect, &self.state), moves_roles);
         if let Some(gone) = told.gone() {
             self.chains.remove(&gone);
             self.offers.retain(|(id, _), _| Shard::Buffer(*id) != gone);

@@ -10,11 +10,14 @@ use apex_replica::protocol::overlay::HoverRequest;
 
 use super::bindings::Entry;
 use super::bindings::exports::trust_events::TrustScope;
+use super::bindings::wit::session::EditCause;
 
 /// One element of a batch.
 #[derive(Clone, Debug)]
 pub(super) enum BatchItem {
     Entry(Arc<Entry>),
+    /// An entry with the event `edited`.
+    Edit(Arc<Entry>, EditCause),
     Side(Arc<SideEvent>),
 }
 
@@ -71,7 +74,7 @@ pub(super) enum SideEvent {
 impl BatchItem {
     pub(super) fn as_entry(&self) -> Option<&Entry> {
         match self {
-            Self::Entry(entry) => Some(entry),
+            Self::Entry(entry) | Self::Edit(entry, _) => Some(entry),
             Self::Side(_) => None,
         }
     }

@@ -3,32 +3,32 @@
 //! It never waits for a tool or a session, so replicas advance and queries are answered whatever a
 //! tool does. Compilation and guests have their own threads.
 
+mod accepted;
 mod admin;
+mod cards;
 mod catalog;
 mod compiler;
-mod declarations;
 mod demand;
 mod mirror;
+mod packages;
 mod report;
 mod runner;
 mod urgency;
 mod vocabulary;
 
-use std::collections::btree_map::Entry;
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::{BTreeSet, VecDeque};
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
 use apex_daemon::channels::reply::Delivery;
 use apex_daemon::channels::tool_host::{
-    Grants, SessionRecords, ToolConfig, ToolHandle, ToolHostMessage,
+    Inventory, SessionRecords, ToolConfig, ToolHandle, ToolHostMessage,
 };
 use apex_daemon::tasks;
 use apex_daemon::trust::TrustStore;
 use apex_replica::ids::ConnectionId;
 use apex_replica::model::meta::Meta;
-use apex_replica::model::records::TOOLS_UNLISTED;
 use apex_replica::protocol::{ServerMessage, ToolInfo};
 use apex_replica::timeouts::Deadline;
 use apex_sys::allocator;
@@ -37,9 +37,13 @@ use tokio::sync::{OwnedSemaphorePermit, mpsc, oneshot, watch};
 use tokio::task::block_in_place;
 use tokio::time::{Instant, sleep_until};
 
+use self::accepted::Installer;
 use self::admin::Admin;
+use self::cards::Installation;
 use self::catalog::Catalog;
 use self::compiler::{Compiled, Compiler, Queue};
+use self::demand::Watched;
+use self::packages::Offers;
 use self::report::Report;
 use self::runner::{Runner, RunnerEvent, Spawner};
 use self::vocabulary::Vocabularies;
@@ -47,10 +51,9 @@ use super::actor::Registry;
 use super::loader::Loader;
 use super::starting::Starts;
 use crate::limits;
-use crate::packages::filters::Scripts;
 use crate::packages::receipts::Receipts;
 use crate::packages::script::write_support_files;
-use crate::packages::watch::{WatchEvent, tool_files, watch_with};
+use crate::packages::watch::{WatchEvent, has_tools, watch_with};
 use crate::packages::{bundled, strays};
 
 /// The threads that run guests. With two, one busy guest does not delay the others.
@@ -76,16 +79,11 @@ impl ToolHost {
     pub fn start(config: ToolConfig) -> ToolHandle {
         let (handle, messages) = ToolHandle::new();
         let published = Published {
-            grants: handle.grants().clone(),
-            keys: handle.keys.clone(),
-            details: handle.details.clone(),
-            compiling: handle.compiling.clone(),
+            inventory: handle.inventory.clone(),
             awaited: handle.awaited.clone(),
         };
-        if !tool_files(&config.plugin_dirs).is_empty() {
-            published
-                .keys
-                .send_replace([TOOLS_UNLISTED.entry("on")].into());
+        if has_tools(&config.plugin_dirs) {
+            published.inventory.send_replace(Arc::default());
         }
         let trust = TrustStore::beside(&config.grants_path, handle.trust_changes.clone());
         tasks::spawn(async move {
@@ -95,8 +93,7 @@ impl ToolHost {
                 supervisor.run(messages, inputs).await;
             } else {
                 // Commands must not wait for a list that will never come.
-                published.keys.send_replace(BTreeMap::new());
-                published.grants.send_replace(Some(Arc::default()));
+                published.inventory.send_replace(Inventory::empty());
             }
         });
         handle
@@ -135,10 +132,7 @@ impl Drop for Workers {
 
 /// The state that sessions read from the tool host.
 struct Published {
-    grants: watch::Sender<Grants>,
-    keys: watch::Sender<BTreeMap<String, String>>,
-    details: watch::Sender<BTreeMap<String, String>>,
-    compiling: watch::Sender<Vec<String>>,
+    inventory: watch::Sender<Arc<Inventory>>,
     /// Sessions add to it, and the tool host removes the tools that have been compiled.
     awaited: watch::Sender<BTreeSet<String>>,
 }
@@ -148,6 +142,7 @@ struct Inputs {
     files: mpsc::UnboundedReceiver<WatchEvent>,
     compiled: mpsc::UnboundedReceiver<Compiled>,
     runner: mpsc::UnboundedReceiver<RunnerEvent>,
+    installations: mpsc::UnboundedReceiver<()>,
 }
 
 /// Consecutive records of one session, and the mail to deliver after them.
@@ -185,6 +180,7 @@ struct Supervisor {
     catalog: Catalog,
     runner: Runner,
     vocabularies: Vocabularies,
+    offers: Offers,
     /// Whether the first scan has ended.
     is_listed: bool,
     /// Lasts until then. Otherwise the first tool to be found would be the first to compile.
@@ -209,6 +205,7 @@ impl Supervisor {
         let (file_events, files) = mpsc::unbounded_channel();
         let (results, compiled) = mpsc::unbounded_channel();
         let (events, runner) = mpsc::unbounded_channel();
+        let (changes, installations) = mpsc::unbounded_channel();
         let (scans, scan_requests) = watch::channel(0);
         make_user_dirs(&config);
         let receipts = Receipts::open(&config.cache_dir);
@@ -237,21 +234,17 @@ impl Supervisor {
             restart_wait_ms: config.restart_wait_ms,
             events,
         };
-        let (scripts, grants_path) = (
-            Scripts::new(&config.filters_dir),
-            config.grants_path.clone(),
-        );
+        let installer = Installer {
+            packages_dir: config.packages_dir.clone(),
+            workers: workers.clone(),
+            changes,
+        };
         let supervisor = Self {
             compiler_pause: compiler.pause(),
-            catalog: Catalog::new(
-                compiler,
-                scripts,
-                Arc::clone(&starts),
-                grants_path,
-                config.data_dir.clone(),
-            ),
+            catalog: Catalog::new(compiler, installer, Arc::clone(&starts), &config),
             runner: Runner::new(spawner),
             vocabularies: Vocabularies::new(&config.cache_dir),
+            offers: Offers::new(&config.packages_dir),
             is_listed: false,
             leftovers: BTreeSet::new(),
             config,
@@ -267,6 +260,7 @@ impl Supervisor {
                 files,
                 compiled,
                 runner,
+                installations,
             },
         )
     }
@@ -288,11 +282,21 @@ impl Supervisor {
                     }
                 }
                 Some(event) = inputs.runner.recv() => self.runner_event(event),
-                Some(event) = inputs.files.recv() => blocking(|| self.file_event(event)),
+                Some(event) = inputs.files.recv() => blocking(|| {
+                    // A scan reports every tool at once, and each `blocking` moves a thread's work.
+                    self.file_event(event);
+                    while let Ok(event) = inputs.files.try_recv() {
+                        self.file_event(event);
+                    }
+                }),
                 Some(compiled) = inputs.compiled.recv() => blocking(|| {
                     self.runner.apply(self.catalog.compiled(compiled));
                     self.publish();
                     allocator::release_free_memory();
+                }),
+                Some(()) = inputs.installations.recv() => blocking(|| {
+                    self.wake_tools();
+                    self.publish();
                 }),
                 () = async { sleep_until(deadline.unwrap_or_else(Instant::now)).await },
                     if deadline.is_some() => blocking(|| self.answer_late(&mut inputs.files)),
@@ -368,7 +372,17 @@ impl Supervisor {
 
     /// Compiles the tools whose languages a session has shown, and watches for the others.
     fn wake_tools(&mut self) {
-        self.runner.await_languages(self.catalog.languages());
+        let mut languages = Watched {
+            of_tools: self.catalog.languages(),
+            of_offers: BTreeSet::new(),
+        };
+        // With a part of the list, an installed package could be offered.
+        if self.is_listed {
+            let offered = self.offers.awaited(&self.catalog).into_iter();
+            languages.of_offers = offered.map(|(language, _)| language.into()).collect();
+        }
+        self.runner.await_languages(languages);
+        self.offers.advance(&self.catalog, &self.runner);
         self.catalog.wake(|languages| self.runner.needs(languages));
     }
 
@@ -463,6 +477,9 @@ impl Supervisor {
                     self.publish();
                     drop(reply.send(answer));
                 }
+                ToolHostMessage::Describe { tool, reply } => {
+                    drop(reply.send(admin.describe(&tool)));
+                }
                 ToolHostMessage::List { reply } => drop(reply.send(self.rows())),
                 ToolHostMessage::Log { tool, reply } => {
                     drop(reply.send(admin.find_active(&tool).map(|tool| tool.slot.log.newest())));
@@ -479,12 +496,18 @@ impl Supervisor {
     /// Returns the rows of `apex tools`.
     fn rows(&self) -> Vec<ToolInfo> {
         let mut published = Meta::default();
-        published.settings.clone_from(&self.published.keys.borrow());
+        published.settings = self
+            .published
+            .inventory
+            .borrow()
+            .cards
+            .clone()
+            .unwrap_or_default();
         let sessions = Vec::from_iter(self.runner.states());
 
         let row = |tool: Report<'_>| {
             let mut row = tool.row(self.reports());
-            row.roles = declarations::held_roles(&tool, &published, &sessions);
+            row.roles = cards::held_roles(&tool, &published, &sessions);
             row
         };
         let strays = self
@@ -499,45 +522,33 @@ impl Supervisor {
             .collect()
     }
 
-    /// Publishes the tools' permission requests and declarations to the sessions.
+    /// Publishes the tools' cards to the sessions.
     fn publish(&self) {
         // With a part of the list, the other tools' commands would count as programs.
         if !self.is_listed {
             return;
         }
 
-        let (mut grants, mut details) = (BTreeMap::new(), BTreeMap::new());
-        let grants_path = &self.config.grants_path;
-        for question in self
-            .reports()
-            .filter_map(|it| it.question(grants_path, self.reports()))
-        {
-            // An answer goes to the first tool of a name.
-            if let Entry::Vacant(entry) = grants.entry(question.tool) {
-                entry.insert(question.grant);
-                details.extend(question.details);
-            }
-        }
-        let has_new_details = self.published.details.send_replace(details.clone()) != details;
-        let replaced = self.catalog.replaced().map(|slot| Report {
-            slot,
-            running: None,
-        });
-        let keys = declarations::of_all(self.reports().chain(replaced), &self.vocabularies);
-        let has_new_keys = self.published.keys.send_replace(keys.clone()) != keys;
-        let compiling = self.catalog.compiling();
-        self.published
-            .awaited
-            .send_modify(|tools| tools.retain(|tool| compiling.contains(tool)));
-        let has_progressed = self.published.compiling.send_replace(compiling.clone()) != compiling;
-        self.published.grants.send_if_modified(|published| {
-            let has_changed = has_new_keys
-                || has_progressed
-                || has_new_details
-                || published.as_deref() != Some(&grants);
-            if has_changed {
-                *published = Some(Arc::new(grants));
-            }
+        let installation = Installation {
+            catalog: &self.catalog,
+            runner: &self.runner,
+            vocabularies: &self.vocabularies,
+            grants_path: &self.config.grants_path,
+        };
+        let inventory = Inventory {
+            cards: Some(installation.cards()),
+            compiling: self.catalog.compiling(),
+            packaged: packages::publish(&self.catalog),
+            notices: packages::notices(&self.catalog)
+                .chain(self.offers.notices())
+                .collect(),
+        };
+
+        let awaited = &self.published.awaited;
+        awaited.send_modify(|tools| tools.retain(|tool| inventory.compiling.contains(tool)));
+        self.published.inventory.send_if_modified(|published| {
+            let has_changed = **published != inventory;
+            *published = Arc::new(inventory);
             has_changed
         });
     }

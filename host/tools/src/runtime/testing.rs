@@ -75,8 +75,9 @@ impl Script {
             bytes,
             chain: *chain,
         });
+        let moves_roles = super::events::moves_roles(&record.entry.op, &self.state);
         let effect = self.state.apply(shard, &record.entry).unwrap();
-        let event = ToolEvent::new(&record, (&effect, &self.state));
+        let event = ToolEvent::new(&record, (&effect, &self.state), moves_roles);
         self.events.push(event);
         self.records.push(record);
     }

@@ -74,6 +74,7 @@ impl Bench {
             filters_dir: dir.join("filters"),
             starts_dir: dir.join("starting"),
             data_dir: dir.join("data/tool"),
+            packages_dir: dir.join("data/packages"),
             restart_wait_ms,
         });
         let mut script = Script::new();

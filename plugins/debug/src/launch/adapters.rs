@@ -1,6 +1,6 @@
 //! The table of debug adapters. `docs/debugging.md` describes the keys.
 
-use apex_sdk::{Error, Result, config};
+use apex_sdk::{Error, Level, Result, config, desk, log};
 use serde::Deserialize;
 use serde_json::{Map, Value};
 
@@ -9,6 +9,9 @@ use serde_json::{Map, Value};
 pub struct Adapter {
     #[serde(skip)]
     pub name: String,
+    /// Whether a package of the built-in catalogue installs its program.
+    #[serde(skip)]
+    has_package: bool,
     pub types: Vec<String>,
     pub files: Vec<String>,
     pub command: Vec<String>,
@@ -43,9 +46,17 @@ pub struct Adapters(Vec<Adapter>);
 impl Adapter {
     pub fn missing(&self) -> Error {
         let name = &self.name;
+        let offer = if self.has_package {
+            "use `Tools -offer`, or "
+        } else {
+            ""
+        };
         Error::failed(match self.install.as_str() {
-            "" => format!("{name} is not installed; add {} to PATH", self.command[0]),
-            install => format!("{name} is not installed; run `{install}`"),
+            "" => format!(
+                "{name} is not installed; {offer}add {} to PATH",
+                self.command[0]
+            ),
+            install => format!("{name} is not installed; {offer}run `{install}`"),
         })
     }
 }
@@ -53,17 +64,43 @@ impl Adapter {
 impl Adapters {
     pub fn load() -> Result<Self> {
         let file = config::read()?;
-        Self::with(&file.text).map_err(|why| Error::failed(format!("{}: {why}", file.path)))
+        let packaged = desk::setting("package.adapters").unwrap_or_default();
+        let mut texts = Vec::new();
+        for table in packaged.split_terminator('\0') {
+            match Self::of_files(&[table]) {
+                Ok(_) => texts.push(table),
+                Err(why) => log(
+                    Level::Warning,
+                    &format!("skipped a package's adapter: {why}"),
+                ),
+            }
+        }
+        texts.push(&file.text);
+
+        let adapters = Self::of_files(&texts);
+        let mut adapters =
+            adapters.map_err(|why| Error::failed(format!("{}: {why}", file.path)))?;
+        for adapter in &mut adapters.0 {
+            let key = format!("package.with.{}", adapter.command[0]);
+            adapter.has_package = desk::setting(&key).is_some();
+        }
+        Ok(adapters)
     }
 
+    #[cfg(test)]
     pub fn with(text: &str) -> Result<Self, String> {
+        Self::of_files(&[text])
+    }
+
+    /// Later files override earlier ones.
+    fn of_files(texts: &[&str]) -> Result<Self, String> {
         let built_in = include_str!("adapters.toml");
         let mut adapters = Vec::new();
         let built_in = runners::BuiltIn {
             extended: built_in,
             replaceable: "",
         };
-        for (name, mut adapter) in runners::definitions::<Adapter>("adapter", &built_in, &[text])? {
+        for (name, mut adapter) in runners::definitions::<Adapter>("adapter", &built_in, texts)? {
             if adapter.command.is_empty() {
                 return Err(format!(
                     "adapter.{name}: `command` is missing; add the program and its arguments"
@@ -75,6 +112,10 @@ impl Adapters {
             adapters.push(Adapter { name, ..adapter });
         }
         Ok(Self(adapters))
+    }
+
+    pub fn iter(&self) -> impl Iterator<Item = &Adapter> {
+        self.0.iter()
     }
 
     pub fn built_in(&self, name: &str) -> &Adapter {

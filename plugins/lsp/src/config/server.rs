@@ -60,7 +60,7 @@ pub struct ServerConfig {
     pub timeout_seconds: u32,
     pub install: String,
     /// Run by `apex doctor`.
-    check: Vec<String>,
+    pub check: Vec<String>,
 }
 
 impl Default for ServerConfig {

@@ -4,13 +4,13 @@ use super::*;
 use crate::document::SourceFile;
 
 fn server(name: &str, user: &str, project: &str) -> Rc<ServerConfig> {
-    let servers = parse(user, project).unwrap();
+    let servers = parse(&[], user, project).unwrap();
     servers.into_iter().find(|it| it.name == name).unwrap()
 }
 
 #[test]
 fn the_manifest_permits_every_built_in_command() {
-    let servers = parse("", "").unwrap();
+    let servers = parse(&[], "", "").unwrap();
     assert!(servers.len() >= 40);
     for server in servers {
         let lines = [server.command.join(" "), server.yields_to.clone()];
@@ -29,7 +29,7 @@ fn every_server_leaves_formatting_to_the_projects_own_formatter_unless_told_othe
         is_formatter_own: true,
         ..SourceFile::default()
     };
-    for server in parse("", "").unwrap() {
+    for server in parse(&[], "", "").unwrap() {
         assert!(
             server.yields_formatting(&file("own"), |_| false),
             "{}",
@@ -135,8 +135,11 @@ fn errors_name_the_place_and_the_cause() {
         ("\n[servers.a]", "unknown field `servers`"),
     ] {
         for (error, place) in [
-            (parse(text, "").unwrap_err(), "tools/lsp.toml: line 2: "),
-            (parse("", text).unwrap_err(), ".apex/settings.toml: "),
+            (
+                parse(&[], text, "").unwrap_err(),
+                "tools/lsp.toml: line 2: ",
+            ),
+            (parse(&[], "", text).unwrap_err(), ".apex/settings.toml: "),
         ] {
             assert!(error.starts_with(place) && error.contains(cause), "{error}");
         }

@@ -26,7 +26,7 @@ use crate::workspace::{Served, Workspace};
 const METHOD: &str = InlayHintRequest::METHOD;
 const LAYER: &str = "hints";
 const STYLE: &str = "ui.virtual.inlay-hint";
-const TYPING_PAUSE: Duration = Duration::from_millis(500);
+pub(super) const TYPING_PAUSE: Duration = Duration::from_millis(500);
 /// Merges the requests of a burst of scrolling or of refreshes.
 const DELAY: Duration = Duration::from_millis(50);
 /// Hints are fetched for this many lines around a viewport.
@@ -50,9 +50,9 @@ struct Hinted {
     _fetch: Slot,
 }
 
-/// Changes whenever a document's hints may have.
+/// Changes whenever a document's hints or code lenses may have.
 #[derive(Clone, Copy, PartialEq, Eq)]
-struct Stamp {
+pub(super) struct Stamp {
     version: Version,
     touched_at: Option<Instant>,
     refresh_count: u64,
@@ -125,7 +125,7 @@ impl Hints {
 }
 
 impl Stamp {
-    fn of(Served { document, servers }: &Served) -> Self {
+    pub(super) fn of(Served { document, servers }: &Served) -> Self {
         let is_running = |server: &&Rc<Server>| server.status() == Status::Running;
         Self {
             version: document.version(),

@@ -8,9 +8,10 @@ use super::context::{Context, Need, position_params};
 use super::places::{Form, Locator, PLACE_COUNT_MAX, Places, present};
 use super::several::ask_in_turn;
 use super::sources;
-use crate::protocol::message::List;
+use crate::protocol::message::{Json, List};
 use crate::protocol::types::Location;
 use crate::protocol::uri;
+use crate::server::Server;
 
 /// Jumps to the only result of a request, or lists the results.
 pub async fn find(context: &Context, method: &str, noun: &str) -> Result {
@@ -28,7 +29,18 @@ pub async fn find(context: &Context, method: &str, noun: &str) -> Result {
         params
     });
     let (server, reply) = answer.await?;
-    let list = List::<Location>::parse(&reply.json).map_err(|error| server.invalid(&error))?;
+    show(context, server, &reply.json, noun, !is_references).await
+}
+
+/// Lists a server's locations. With `may_jump`, it goes to the only one instead.
+pub(super) async fn show(
+    context: &Context,
+    server: &Server,
+    locations: &Json,
+    noun: &str,
+    may_jump: bool,
+) -> Result {
+    let list = List::<Location>::parse(locations).map_err(|error| server.invalid(&error))?;
     let found = list.items.iter().take(PLACE_COUNT_MAX);
     let found = found.filter_map(|found| Some((uri::to_path(&found.uri)?, found.range.start)));
     let mut found = Vec::from_iter(found);
@@ -40,7 +52,7 @@ pub async fn find(context: &Context, method: &str, noun: &str) -> Result {
     match &items[..] {
         [] if omitted > 0 => return sources::visit(context, server, &list.items).await,
         [] => return context.nothing(&format!("no {noun} found")),
-        [only] if !is_references && context.call.is_interactive() => return only.open().await,
+        [only] if may_jump && context.call.is_interactive() => return only.open().await,
         _ => {}
     }
     let places = Places {

@@ -8,6 +8,7 @@ use apex_sdk::{BufferId, Event, session};
 pub struct Switches {
     pub has_hints: bool,
     pub has_highlights: bool,
+    pub has_lenses: bool,
 }
 
 /// Remembers each buffer's switches, since reading its settings touches the disk.
@@ -56,5 +57,6 @@ fn read(buffer: BufferId) -> Switches {
     Switches {
         has_hints: is_on("inlay-hints"),
         has_highlights: is_on("highlight-symbol"),
+        has_lenses: is_on("code-lenses"),
     }
 }

@@ -7,9 +7,9 @@ use lsp_types::notification::{
     Cancel, LogMessage, Notification as _, Progress, PublishDiagnostics, ShowMessage,
 };
 use lsp_types::request::{
-    ApplyWorkspaceEdit, InlayHintRefreshRequest, RegisterCapability, Request as _, ShowDocument,
-    ShowMessageRequest, UnregisterCapability, WorkDoneProgressCreate, WorkspaceConfiguration,
-    WorkspaceDiagnosticRefresh, WorkspaceFoldersRequest,
+    ApplyWorkspaceEdit, CodeLensRefresh, InlayHintRefreshRequest, RegisterCapability, Request as _,
+    ShowDocument, ShowMessageRequest, UnregisterCapability, WorkDoneProgressCreate,
+    WorkspaceConfiguration, WorkspaceDiagnosticRefresh, WorkspaceFoldersRequest,
 };
 use lsp_types::{MessageType, RegistrationParams, ShowMessageParams, UnregistrationParams};
 use serde::Deserialize;
@@ -167,7 +167,9 @@ fn request(
         }
         WorkspaceFoldersRequest::METHOD => result = Ok(server.folders.borrow().describe()),
         WorkspaceDiagnosticRefresh::METHOD => server.schedule_pull(None),
-        InlayHintRefreshRequest::METHOD => server.hint_refresh_count.update(|count| count + 1),
+        InlayHintRefreshRequest::METHOD | CodeLensRefresh::METHOD => {
+            server.hint_refresh_count.update(|count| count + 1);
+        }
         ShowMessageRequest::METHOD => {
             if server.questions.borrow().len() < questions::COUNT_MAX {
                 let question = Question::new(&server.config.name, id, &parse(params)?);

@@ -127,7 +127,8 @@ fn announce_start(server: &Server) {
 
 fn start_failure(server: &Server, reason: &str) -> String {
     let details = one_line(&format!("{reason}. {}", server.log.borrow().first_errors));
-    format!("cannot start; {} ({details})", server.config.remedy())
+    let remedy = server.config.remedy();
+    format!("cannot start; see `Lsp log`, or {remedy} ({details})")
 }
 
 /// Serves one process, and returns why it ended.

@@ -63,7 +63,7 @@ mod tests {
             servers: servers.into(),
             ..SourceFile::default()
         };
-        let choice = Choice::new(&config::parse(user, "").unwrap(), &file);
+        let choice = Choice::new(&config::parse(&[], user, "").unwrap(), &file);
         let names = |list: &Vec<Rc<ServerConfig>>| {
             Vec::from_iter(list.iter().map(|config| config.name.as_str())).join("|")
         };

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use apex_sdk::{Error, Result};
+use apex_sdk::{Error, Result, desk};
 
 use crate::config::{self, ServerConfig};
 
@@ -15,6 +15,8 @@ pub struct Definitions {
     pub path: String,
     /// Why that file is not in use.
     pub error: Option<Error>,
+    /// The setting `package.servers` as it was last read, and its valid tables.
+    packaged: (String, Vec<String>),
     user_text: String,
     user: Configs,
     /// The tables of each project that has any, and the result of applying them.
@@ -27,17 +29,36 @@ impl Definitions {
     pub fn reload(&mut self) -> Result<Vec<String>> {
         let loaded = apex_sdk::config::read().and_then(|file| {
             self.path = file.path;
-            Ok((parse(&file.text, "")?, file.text))
+            Ok((parse(&self.packaged.1, &file.text, "")?, file.text))
         });
         self.error = loaded.as_ref().err().cloned();
         let (user, text) = loaded?;
         let changed = self.user.iter().filter(|old| !user.contains(old));
         let changed = changed.map(|config| config.name.clone()).collect();
         for (tables, configs) in self.projects.values_mut() {
-            *configs = parse(&text, tables);
+            *configs = parse(&self.packaged.1, &text, tables);
         }
         (self.user, self.user_text) = (user, text);
         Ok(changed)
+    }
+
+    /// Reads the tables of packages, for the next [`Self::reload`]. If they have changed, returns
+    /// the mistakes of those that it leaves out.
+    pub fn read_packages(&mut self) -> Option<Vec<String>> {
+        let setting = desk::setting("package.servers").unwrap_or_default();
+        if setting == self.packaged.0 {
+            return None;
+        }
+
+        let (mut valid, mut mistakes) = (Vec::new(), Vec::new());
+        for table in setting.split_terminator('\0').map(String::from) {
+            match config::parse(std::slice::from_ref(&table), "", "") {
+                Ok(_) => valid.push(table),
+                Err(mistake) => mistakes.push(mistake),
+            }
+        }
+        self.packaged = (setting, valid);
+        Some(mistakes)
     }
 
     /// Takes a project's current tables. Returns whether they have changed.
@@ -47,7 +68,7 @@ impl Definitions {
         if tables.is_empty() {
             self.projects.remove(project);
         } else if is_changed {
-            let configs = parse(&self.user_text, tables);
+            let configs = parse(&self.packaged.1, &self.user_text, tables);
             self.projects
                 .insert(project.into(), (tables.into(), configs));
         }
@@ -64,7 +85,7 @@ impl Definitions {
     }
 }
 
-fn parse(user: &str, project: &str) -> Result<Configs> {
-    let configs = config::parse(user, project).map_err(Error::failed)?;
+fn parse(packaged: &[String], user: &str, project: &str) -> Result<Configs> {
+    let configs = config::parse(packaged, user, project).map_err(Error::failed)?;
     Ok(configs.into())
 }

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use apex_sdk::{Error, ErrorKind, Level, Result, files, programs};
+use apex_sdk::{Error, ErrorKind, Level, Result, desk, files, programs};
 
 use super::choice::Choice;
 use super::definitions::Definitions;
@@ -151,7 +151,19 @@ impl Search<'_> {
             return Err(Error::failed(message));
         }
         let config = &alternatives[0];
-        let message = format!("{} is not installed; {}", config.name, config.remedy());
+        let has_package = |it: &Rc<ServerConfig>| {
+            desk::setting(&format!("package.with.{}", it.program())).is_some()
+        };
+        let offer = if alternatives.iter().any(has_package) {
+            "use `Tools -offer`, or "
+        } else {
+            ""
+        };
+        let message = format!(
+            "{} is not installed; {offer}{}",
+            config.name,
+            config.remedy()
+        );
         // Few users want a server for every kind of file. A command that needs one reports this.
         if config.is_original() || config.is_customized {
             self.warnings.add(Level::Debug, &message);

@@ -3,649 +3,658 @@
 #include <stdlib.h>
 #include <string.h>
 
-// Imported Functions from `apex:tool/session@1.5.0`
+// Imported Functions from `apex:tool/session@1.6.0`
 
-__attribute__((__import_module__("apex:tool/session@1.5.0"), __import_name__("me")))
+__attribute__((__import_module__("apex:tool/session@1.6.0"), __import_name__("me")))
 extern int64_t __wasm_import_session_me(void);
 
-__attribute__((__import_module__("apex:tool/session@1.5.0"), __import_name__("label")))
+__attribute__((__import_module__("apex:tool/session@1.6.0"), __import_name__("label")))
 extern void __wasm_import_session_label(uint8_t *);
 
-__attribute__((__import_module__("apex:tool/session@1.5.0"), __import_name__("buffers")))
+__attribute__((__import_module__("apex:tool/session@1.6.0"), __import_name__("buffers")))
 extern void __wasm_import_session_buffers(uint8_t *);
 
-__attribute__((__import_module__("apex:tool/session@1.5.0"), __import_name__("windows")))
+__attribute__((__import_module__("apex:tool/session@1.6.0"), __import_name__("windows")))
 extern void __wasm_import_session_windows(uint8_t *);
 
-__attribute__((__import_module__("apex:tool/session@1.5.0"), __import_name__("window")))
+__attribute__((__import_module__("apex:tool/session@1.6.0"), __import_name__("window")))
 extern void __wasm_import_session_window(int64_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/session@1.5.0"), __import_name__("windows-of")))
+__attribute__((__import_module__("apex:tool/session@1.6.0"), __import_name__("windows-of")))
 extern void __wasm_import_session_windows_of(int64_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/session@1.5.0"), __import_name__("focus")))
+__attribute__((__import_module__("apex:tool/session@1.6.0"), __import_name__("focus")))
 extern int64_t __wasm_import_session_focus(void);
 
-__attribute__((__import_module__("apex:tool/session@1.5.0"), __import_name__("buffer")))
+__attribute__((__import_module__("apex:tool/session@1.6.0"), __import_name__("buffer")))
 extern void __wasm_import_session_buffer(int64_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/session@1.5.0"), __import_name__("read")))
+__attribute__((__import_module__("apex:tool/session@1.6.0"), __import_name__("read")))
 extern void __wasm_import_session_read(int64_t, int64_t, int64_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/session@1.5.0"), __import_name__("lines")))
+__attribute__((__import_module__("apex:tool/session@1.6.0"), __import_name__("lines")))
 extern void __wasm_import_session_lines(int64_t, int64_t, int64_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/session@1.5.0"), __import_name__("find")))
+__attribute__((__import_module__("apex:tool/session@1.6.0"), __import_name__("find")))
 extern void __wasm_import_session_find(int64_t, int64_t, int64_t, uint8_t *, size_t, int32_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/session@1.5.0"), __import_name__("selection-of")))
+__attribute__((__import_module__("apex:tool/session@1.6.0"), __import_name__("selection-of")))
 extern void __wasm_import_session_selection_of(int64_t, int32_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/session@1.5.0"), __import_name__("address")))
+__attribute__((__import_module__("apex:tool/session@1.6.0"), __import_name__("address")))
 extern void __wasm_import_session_address(int64_t, int64_t, int64_t, uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/session@1.5.0"), __import_name__("file-digest")))
+__attribute__((__import_module__("apex:tool/session@1.6.0"), __import_name__("file-digest")))
 extern void __wasm_import_session_file_digest(int64_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/session@1.5.0"), __import_name__("follow")))
+__attribute__((__import_module__("apex:tool/session@1.6.0"), __import_name__("follow")))
 extern void __wasm_import_session_follow(uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/session@1.5.0"), __import_name__("features")))
+__attribute__((__import_module__("apex:tool/session@1.6.0"), __import_name__("features")))
 extern void __wasm_import_session_features(uint8_t *);
 
-__attribute__((__import_module__("apex:tool/session@1.5.0"), __import_name__("batch-continues")))
+__attribute__((__import_module__("apex:tool/session@1.6.0"), __import_name__("batch-continues")))
 extern int32_t __wasm_import_session_batch_continues(void);
 
-// Imported Functions from `apex:tool/positions@1.5.0`
+__attribute__((__import_module__("apex:tool/session@1.6.0"), __import_name__("cause-of")))
+extern void __wasm_import_session_cause_of(int64_t, int64_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/positions@1.5.0"), __import_name__("to-line-column")))
+// Imported Functions from `apex:tool/positions@1.6.0`
+
+__attribute__((__import_module__("apex:tool/positions@1.6.0"), __import_name__("to-line-column")))
 extern void __wasm_import_positions_to_line_column(int64_t, int64_t, int32_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/positions@1.5.0"), __import_name__("from-line-column")))
+__attribute__((__import_module__("apex:tool/positions@1.6.0"), __import_name__("from-line-column")))
 extern void __wasm_import_positions_from_line_column(int64_t, int64_t, int64_t, int32_t, uint8_t *);
 
-// Imported Functions from `apex:tool/proposals@1.5.0`
+// Imported Functions from `apex:tool/proposals@1.6.0`
 
-__attribute__((__import_module__("apex:tool/proposals@1.5.0"), __import_name__("propose")))
+__attribute__((__import_module__("apex:tool/proposals@1.6.0"), __import_name__("propose")))
 extern void __wasm_import_proposals_propose(uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/proposals@1.5.0"), __import_name__("jump")))
+__attribute__((__import_module__("apex:tool/proposals@1.6.0"), __import_name__("jump")))
 extern void __wasm_import_proposals_jump(uint8_t *, size_t, int32_t, uint8_t *);
 
-// Imported Functions from `apex:tool/desk@1.5.0`
+__attribute__((__import_module__("apex:tool/proposals@1.6.0"), __import_name__("react")))
+extern void __wasm_import_proposals_react(int64_t, int64_t, int64_t, uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/desk@1.5.0"), __import_name__("log")))
+// Imported Functions from `apex:tool/desk@1.6.0`
+
+__attribute__((__import_module__("apex:tool/desk@1.6.0"), __import_name__("log")))
 extern void __wasm_import_desk_log(int32_t, uint8_t *, size_t);
 
-__attribute__((__import_module__("apex:tool/desk@1.5.0"), __import_name__("notify")))
+__attribute__((__import_module__("apex:tool/desk@1.6.0"), __import_name__("notify")))
 extern void __wasm_import_desk_notify(int32_t, uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/desk@1.5.0"), __import_name__("clear")))
+__attribute__((__import_module__("apex:tool/desk@1.6.0"), __import_name__("clear")))
 extern void __wasm_import_desk_clear(int64_t);
 
-__attribute__((__import_module__("apex:tool/desk@1.5.0"), __import_name__("setting")))
+__attribute__((__import_module__("apex:tool/desk@1.6.0"), __import_name__("setting")))
 extern void __wasm_import_desk_setting(uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/desk@1.5.0"), __import_name__("set")))
+__attribute__((__import_module__("apex:tool/desk@1.6.0"), __import_name__("set")))
 extern void __wasm_import_desk_set(uint8_t *, size_t, uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/desk@1.5.0"), __import_name__("add-rule")))
+__attribute__((__import_module__("apex:tool/desk@1.6.0"), __import_name__("add-rule")))
 extern void __wasm_import_desk_add_rule(int64_t, uint8_t *, size_t, uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/desk@1.5.0"), __import_name__("remove-rule")))
+__attribute__((__import_module__("apex:tool/desk@1.6.0"), __import_name__("remove-rule")))
 extern void __wasm_import_desk_remove_rule(int64_t);
 
-__attribute__((__import_module__("apex:tool/desk@1.5.0"), __import_name__("take-commands")))
+__attribute__((__import_module__("apex:tool/desk@1.6.0"), __import_name__("take-commands")))
 extern void __wasm_import_desk_take_commands(int64_t, uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/desk@1.5.0"), __import_name__("done")))
+__attribute__((__import_module__("apex:tool/desk@1.6.0"), __import_name__("done")))
 extern void __wasm_import_desk_done(int64_t, int32_t, int32_t, uint8_t *, size_t, int32_t);
 
-// Imported Functions from `apex:tool/project@1.5.0`
+// Imported Functions from `apex:tool/project@1.6.0`
 
-__attribute__((__import_module__("apex:tool/project@1.5.0"), __import_name__("buffer-settings")))
+__attribute__((__import_module__("apex:tool/project@1.6.0"), __import_name__("buffer-settings")))
 extern void __wasm_import_project_buffer_settings(int64_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/project@1.5.0"), __import_name__("config-files")))
+__attribute__((__import_module__("apex:tool/project@1.6.0"), __import_name__("config-files")))
 extern void __wasm_import_project_config_files(int64_t, uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/project@1.5.0"), __import_name__("require-trust")))
+__attribute__((__import_module__("apex:tool/project@1.6.0"), __import_name__("require-trust")))
 extern void __wasm_import_project_require_trust(int64_t, uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/project@1.5.0"), __import_name__("check-program")))
+__attribute__((__import_module__("apex:tool/project@1.6.0"), __import_name__("check-program")))
 extern void __wasm_import_project_check_program(uint8_t *, size_t, uint8_t *, size_t, uint8_t *);
 
-// Imported Functions from `apex:tool/config@1.5.0`
+// Imported Functions from `apex:tool/config@1.6.0`
 
-__attribute__((__import_module__("apex:tool/config@1.5.0"), __import_name__("read")))
+__attribute__((__import_module__("apex:tool/config@1.6.0"), __import_name__("read")))
 extern void __wasm_import_config_read(uint8_t *);
 
-__attribute__((__import_module__("apex:tool/config@1.5.0"), __import_name__("read-json")))
+__attribute__((__import_module__("apex:tool/config@1.6.0"), __import_name__("read-json")))
 extern void __wasm_import_config_read_json(uint8_t *);
 
-__attribute__((__import_module__("apex:tool/config@1.5.0"), __import_name__("read-values")))
+__attribute__((__import_module__("apex:tool/config@1.6.0"), __import_name__("read-values")))
 extern void __wasm_import_config_read_values(uint8_t *);
 
-// Imported Functions from `apex:tool/files@1.5.0`
+// Imported Functions from `apex:tool/files@1.6.0`
 
-__attribute__((__import_module__("apex:tool/files@1.5.0"), __import_name__("root")))
+__attribute__((__import_module__("apex:tool/files@1.6.0"), __import_name__("root")))
 extern void __wasm_import_files_root(uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/files@1.5.0"), __import_name__("kind")))
+__attribute__((__import_module__("apex:tool/files@1.6.0"), __import_name__("kind")))
 extern void __wasm_import_files_kind(uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/files@1.5.0"), __import_name__("modified")))
+__attribute__((__import_module__("apex:tool/files@1.6.0"), __import_name__("modified")))
 extern void __wasm_import_files_modified(uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/files@1.5.0"), __import_name__("read")))
+__attribute__((__import_module__("apex:tool/files@1.6.0"), __import_name__("read")))
 extern void __wasm_import_files_read(uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/files@1.5.0"), __import_name__("list-files")))
+__attribute__((__import_module__("apex:tool/files@1.6.0"), __import_name__("list-files")))
 extern void __wasm_import_files_list_files(uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/files@1.5.0"), __import_name__("search")))
+__attribute__((__import_module__("apex:tool/files@1.6.0"), __import_name__("search")))
 extern void __wasm_import_files_search(uint8_t *, size_t, uint8_t *, size_t, int32_t, int32_t, int32_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/files@1.5.0"), __import_name__("search-in")))
+__attribute__((__import_module__("apex:tool/files@1.6.0"), __import_name__("search-in")))
 extern void __wasm_import_files_search_in(uint8_t *, size_t, uint8_t *, size_t, int32_t, int32_t, int32_t, uint8_t *, size_t, uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/files@1.5.0"), __import_name__("watch")))
+__attribute__((__import_module__("apex:tool/files@1.6.0"), __import_name__("watch")))
 extern void __wasm_import_files_watch(uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/files@1.5.0"), __import_name__("cancel")))
+__attribute__((__import_module__("apex:tool/files@1.6.0"), __import_name__("cancel")))
 extern void __wasm_import_files_cancel(int64_t);
 
-__attribute__((__import_module__("apex:tool/files@1.5.0"), __import_name__("load")))
+__attribute__((__import_module__("apex:tool/files@1.6.0"), __import_name__("load")))
 extern void __wasm_import_files_load(uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/files@1.5.0"), __import_name__("unload")))
+__attribute__((__import_module__("apex:tool/files@1.6.0"), __import_name__("unload")))
 extern void __wasm_import_files_unload(int64_t);
 
-__attribute__((__import_module__("apex:tool/files@1.5.0"), __import_name__("create")))
+__attribute__((__import_module__("apex:tool/files@1.6.0"), __import_name__("create")))
 extern void __wasm_import_files_create(uint8_t *, size_t, uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/files@1.5.0"), __import_name__("rename")))
+__attribute__((__import_module__("apex:tool/files@1.6.0"), __import_name__("rename")))
 extern void __wasm_import_files_rename(uint8_t *, size_t, uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/files@1.5.0"), __import_name__("delete")))
+__attribute__((__import_module__("apex:tool/files@1.6.0"), __import_name__("delete")))
 extern void __wasm_import_files_delete(uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/files@1.5.0"), __import_name__("edit-lines")))
+__attribute__((__import_module__("apex:tool/files@1.6.0"), __import_name__("edit-lines")))
 extern void __wasm_import_files_edit_lines(uint8_t *, size_t, uint8_t *, size_t, uint8_t *);
 
-// Imported Functions from `apex:tool/editor@1.5.0`
+// Imported Functions from `apex:tool/editor@1.6.0`
 
-__attribute__((__import_module__("apex:tool/editor@1.5.0"), __import_name__("is-ui")))
+__attribute__((__import_module__("apex:tool/editor@1.6.0"), __import_name__("is-ui")))
 extern int32_t __wasm_import_editor_is_ui(int64_t);
 
-__attribute__((__import_module__("apex:tool/editor@1.5.0"), __import_name__("print")))
+__attribute__((__import_module__("apex:tool/editor@1.6.0"), __import_name__("print")))
 extern void __wasm_import_editor_print(int64_t, uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/editor@1.5.0"), __import_name__("execute")))
+__attribute__((__import_module__("apex:tool/editor@1.6.0"), __import_name__("execute")))
 extern void __wasm_import_editor_execute(int64_t, uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/editor@1.5.0"), __import_name__("set-buffer-setting")))
+__attribute__((__import_module__("apex:tool/editor@1.6.0"), __import_name__("set-buffer-setting")))
 extern void __wasm_import_editor_set_buffer_setting(int64_t, uint8_t *, size_t, int32_t, uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/editor@1.5.0"), __import_name__("acquire-lease")))
+__attribute__((__import_module__("apex:tool/editor@1.6.0"), __import_name__("acquire-lease")))
 extern void __wasm_import_editor_acquire_lease(int64_t, int32_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/editor@1.5.0"), __import_name__("release-lease")))
+__attribute__((__import_module__("apex:tool/editor@1.6.0"), __import_name__("release-lease")))
 extern void __wasm_import_editor_release_lease(int64_t);
 
-__attribute__((__import_module__("apex:tool/editor@1.5.0"), __import_name__("hook-put")))
+__attribute__((__import_module__("apex:tool/editor@1.6.0"), __import_name__("hook-put")))
 extern void __wasm_import_editor_hook_put(int32_t, int32_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/editor@1.5.0"), __import_name__("continue-put")))
+__attribute__((__import_module__("apex:tool/editor@1.6.0"), __import_name__("continue-put")))
 extern void __wasm_import_editor_continue_put(int64_t);
 
-// Imported Functions from `apex:tool/decorations@1.5.0`
+// Imported Functions from `apex:tool/decorations@1.6.0`
 
-__attribute__((__import_module__("apex:tool/decorations@1.5.0"), __import_name__("set")))
+__attribute__((__import_module__("apex:tool/decorations@1.6.0"), __import_name__("set")))
 extern void __wasm_import_decorations_set(int64_t, int64_t, uint8_t *, size_t, int32_t, int64_t, int64_t, uint8_t *, size_t, uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/decorations@1.5.0"), __import_name__("clear")))
+__attribute__((__import_module__("apex:tool/decorations@1.6.0"), __import_name__("set-buttons")))
+extern void __wasm_import_decorations_set_buttons(int64_t, int64_t, uint8_t *, size_t, uint8_t *, size_t, uint8_t *);
+
+__attribute__((__import_module__("apex:tool/decorations@1.6.0"), __import_name__("clear")))
 extern void __wasm_import_decorations_clear(int64_t, uint8_t *, size_t, uint8_t *);
 
-// Imported Functions from `apex:tool/drawing@1.5.0`
+// Imported Functions from `apex:tool/drawing@1.6.0`
 
-__attribute__((__import_module__("apex:tool/drawing@1.5.0"), __import_name__("set")))
+__attribute__((__import_module__("apex:tool/drawing@1.6.0"), __import_name__("set")))
 extern void __wasm_import_drawing_set(int64_t, int64_t, uint8_t *, size_t, int32_t, int64_t, int64_t, int64_t, int32_t, uint8_t *, size_t, uint8_t *, size_t, uint8_t *);
 
-// Imported Functions from `apex:tool/viewports@1.5.0`
+// Imported Functions from `apex:tool/viewports@1.6.0`
 
-__attribute__((__import_module__("apex:tool/viewports@1.5.0"), __import_name__("visible")))
+__attribute__((__import_module__("apex:tool/viewports@1.6.0"), __import_name__("visible")))
 extern void __wasm_import_viewports_visible(uint8_t *);
 
-// Imported Functions from `apex:tool/overlays@1.5.0`
+// Imported Functions from `apex:tool/overlays@1.6.0`
 
-__attribute__((__import_module__("apex:tool/overlays@1.5.0"), __import_name__("declare-commands")))
+__attribute__((__import_module__("apex:tool/overlays@1.6.0"), __import_name__("declare-commands")))
 extern void __wasm_import_overlays_declare_commands(uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/overlays@1.5.0"), __import_name__("show-popup")))
+__attribute__((__import_module__("apex:tool/overlays@1.6.0"), __import_name__("show-popup")))
 extern void __wasm_import_overlays_show_popup(int64_t, int64_t, int64_t, int64_t, uint8_t *, size_t, int64_t, int64_t, int32_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/overlays@1.5.0"), __import_name__("prompt")))
+__attribute__((__import_module__("apex:tool/overlays@1.6.0"), __import_name__("prompt")))
 extern void __wasm_import_overlays_prompt(int64_t, uint8_t *, size_t, uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/overlays@1.5.0"), __import_name__("pick")))
+__attribute__((__import_module__("apex:tool/overlays@1.6.0"), __import_name__("pick")))
 extern void __wasm_import_overlays_pick(int64_t, uint8_t *, size_t, uint8_t *, size_t, uint8_t *, size_t, int32_t, uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/overlays@1.5.0"), __import_name__("add-items")))
+__attribute__((__import_module__("apex:tool/overlays@1.6.0"), __import_name__("add-items")))
 extern void __wasm_import_overlays_add_items(int64_t, int64_t, uint8_t *, size_t, int32_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/overlays@1.5.0"), __import_name__("set-status")))
+__attribute__((__import_module__("apex:tool/overlays@1.6.0"), __import_name__("set-status")))
 extern void __wasm_import_overlays_set_status(int64_t, uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/overlays@1.5.0"), __import_name__("close")))
+__attribute__((__import_module__("apex:tool/overlays@1.6.0"), __import_name__("close")))
 extern void __wasm_import_overlays_close(int64_t);
 
-__attribute__((__import_module__("apex:tool/overlays@1.5.0"), __import_name__("provide-completions")))
+__attribute__((__import_module__("apex:tool/overlays@1.6.0"), __import_name__("provide-completions")))
 extern void __wasm_import_overlays_provide_completions(uint8_t *);
 
-__attribute__((__import_module__("apex:tool/overlays@1.5.0"), __import_name__("complete")))
+__attribute__((__import_module__("apex:tool/overlays@1.6.0"), __import_name__("complete")))
 extern void __wasm_import_overlays_complete(int64_t, uint8_t *, size_t, int32_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/overlays@1.5.0"), __import_name__("resolve-completion")))
+__attribute__((__import_module__("apex:tool/overlays@1.6.0"), __import_name__("resolve-completion")))
 extern void __wasm_import_overlays_resolve_completion(int64_t, int32_t, uint8_t *, size_t, int64_t, uint8_t *, size_t, uint8_t *);
 
-// Imported Functions from `apex:tool/keymaps@1.5.0`
+// Imported Functions from `apex:tool/keymaps@1.6.0`
 
-__attribute__((__import_module__("apex:tool/keymaps@1.5.0"), __import_name__("bind")))
+__attribute__((__import_module__("apex:tool/keymaps@1.6.0"), __import_name__("bind")))
 extern void __wasm_import_keymaps_bind(int32_t, int64_t, size_t, uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/keymaps@1.5.0"), __import_name__("enter-mode")))
+__attribute__((__import_module__("apex:tool/keymaps@1.6.0"), __import_name__("enter-mode")))
 extern void __wasm_import_keymaps_enter_mode(int64_t, uint8_t *, size_t, uint8_t *);
 
-// Imported Functions from `apex:tool/panels@1.5.0`
+// Imported Functions from `apex:tool/panels@1.6.0`
 
-__attribute__((__import_module__("apex:tool/panels@1.5.0"), __import_name__("show")))
+__attribute__((__import_module__("apex:tool/panels@1.6.0"), __import_name__("show")))
 extern void __wasm_import_panels_show(uint8_t *, size_t, int32_t, int32_t, uint8_t *, size_t, uint8_t *, size_t, uint8_t *, size_t, int32_t, uint8_t *, size_t, int32_t, int64_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/panels@1.5.0"), __import_name__("update")))
+__attribute__((__import_module__("apex:tool/panels@1.6.0"), __import_name__("update")))
 extern void __wasm_import_panels_update(uint8_t *, size_t, uint8_t *, size_t, int32_t, uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/panels@1.5.0"), __import_name__("close")))
+__attribute__((__import_module__("apex:tool/panels@1.6.0"), __import_name__("close")))
 extern void __wasm_import_panels_close(uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/panels@1.5.0"), __import_name__("window-of")))
+__attribute__((__import_module__("apex:tool/panels@1.6.0"), __import_name__("window-of")))
 extern void __wasm_import_panels_window_of(uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/panels@1.5.0"), __import_name__("row-of")))
+__attribute__((__import_module__("apex:tool/panels@1.6.0"), __import_name__("row-of")))
 extern void __wasm_import_panels_row_of(int64_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/panels@1.5.0"), __import_name__("show-table")))
+__attribute__((__import_module__("apex:tool/panels@1.6.0"), __import_name__("show-table")))
 extern void __wasm_import_panels_show_table(uint8_t *, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/panels@1.5.0"), __import_name__("update-table")))
+__attribute__((__import_module__("apex:tool/panels@1.6.0"), __import_name__("update-table")))
 extern void __wasm_import_panels_update_table(uint8_t *, size_t, uint8_t *, size_t, int32_t, uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/panels@1.5.0"), __import_name__("selected-rows")))
+__attribute__((__import_module__("apex:tool/panels@1.6.0"), __import_name__("selected-rows")))
 extern void __wasm_import_panels_selected_rows(int64_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/panels@1.5.0"), __import_name__("on-gutter-click")))
+__attribute__((__import_module__("apex:tool/panels@1.6.0"), __import_name__("on-gutter-click")))
 extern void __wasm_import_panels_on_gutter_click(uint8_t *, size_t, uint8_t *);
 
-// Imported Functions from `apex:tool/storage@1.5.0`
+// Imported Functions from `apex:tool/storage@1.6.0`
 
-__attribute__((__import_module__("apex:tool/storage@1.5.0"), __import_name__("load")))
+__attribute__((__import_module__("apex:tool/storage@1.6.0"), __import_name__("load")))
 extern void __wasm_import_storage_load(int32_t, uint8_t *, size_t, uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/storage@1.5.0"), __import_name__("store")))
+__attribute__((__import_module__("apex:tool/storage@1.6.0"), __import_name__("store")))
 extern void __wasm_import_storage_store(int32_t, uint8_t *, size_t, uint8_t *, size_t, int32_t, uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/storage@1.5.0"), __import_name__("keys")))
+__attribute__((__import_module__("apex:tool/storage@1.6.0"), __import_name__("keys")))
 extern void __wasm_import_storage_keys(int32_t, uint8_t *, size_t, uint8_t *, size_t, uint8_t *);
 
-// Imported Functions from `apex:tool/repository@1.5.0`
+// Imported Functions from `apex:tool/repository@1.6.0`
 
-__attribute__((__import_module__("apex:tool/repository@1.5.0"), __import_name__("watch")))
+__attribute__((__import_module__("apex:tool/repository@1.6.0"), __import_name__("watch")))
 extern void __wasm_import_repository_watch(int64_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/repository@1.5.0"), __import_name__("unwatch")))
+__attribute__((__import_module__("apex:tool/repository@1.6.0"), __import_name__("unwatch")))
 extern void __wasm_import_repository_unwatch(int64_t);
 
-// Imported Functions from `apex:tool/timers@1.5.0`
+// Imported Functions from `apex:tool/timers@1.6.0`
 
-__attribute__((__import_module__("apex:tool/timers@1.5.0"), __import_name__("set")))
+__attribute__((__import_module__("apex:tool/timers@1.6.0"), __import_name__("set")))
 extern void __wasm_import_timers_set(int64_t, int64_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/timers@1.5.0"), __import_name__("cancel")))
+__attribute__((__import_module__("apex:tool/timers@1.6.0"), __import_name__("cancel")))
 extern void __wasm_import_timers_cancel(int64_t);
 
-// Imported Functions from `apex:tool/process@1.5.0`
+// Imported Functions from `apex:tool/process@1.6.0`
 
-__attribute__((__import_module__("apex:tool/process@1.5.0"), __import_name__("start")))
+__attribute__((__import_module__("apex:tool/process@1.6.0"), __import_name__("start")))
 extern void __wasm_import_process_start(uint8_t *, size_t, uint8_t *, size_t, uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/process@1.5.0"), __import_name__("write")))
+__attribute__((__import_module__("apex:tool/process@1.6.0"), __import_name__("write")))
 extern void __wasm_import_process_write(int64_t, uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/process@1.5.0"), __import_name__("close-stdin")))
+__attribute__((__import_module__("apex:tool/process@1.6.0"), __import_name__("close-stdin")))
 extern void __wasm_import_process_close_stdin(int64_t);
 
-__attribute__((__import_module__("apex:tool/process@1.5.0"), __import_name__("kill")))
+__attribute__((__import_module__("apex:tool/process@1.6.0"), __import_name__("kill")))
 extern void __wasm_import_process_kill(int64_t);
 
-// Imported Functions from `apex:tool/programs@1.5.0`
+// Imported Functions from `apex:tool/programs@1.6.0`
 
-__attribute__((__import_module__("apex:tool/programs@1.5.0"), __import_name__("is-installed")))
+__attribute__((__import_module__("apex:tool/programs@1.6.0"), __import_name__("is-installed")))
 extern void __wasm_import_programs_is_installed(uint8_t *, size_t, uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/programs@1.5.0"), __import_name__("contain")))
+__attribute__((__import_module__("apex:tool/programs@1.6.0"), __import_name__("contain")))
 extern void __wasm_import_programs_contain(int64_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/programs@1.5.0"), __import_name__("apex-command")))
+__attribute__((__import_module__("apex:tool/programs@1.6.0"), __import_name__("apex-command")))
 extern void __wasm_import_programs_apex_command(uint8_t *);
 
-// Imported Functions from `apex:tool/permissions@1.5.0`
+// Imported Functions from `apex:tool/permissions@1.6.0`
 
-__attribute__((__import_module__("apex:tool/permissions@1.5.0"), __import_name__("is-granted")))
+__attribute__((__import_module__("apex:tool/permissions@1.6.0"), __import_name__("is-granted")))
 extern int32_t __wasm_import_permissions_is_granted(uint8_t *, size_t, uint8_t *, size_t);
 
-// Imported Functions from `apex:tool/terminal@1.5.0`
+// Imported Functions from `apex:tool/terminal@1.6.0`
 
-__attribute__((__import_module__("apex:tool/terminal@1.5.0"), __import_name__("read")))
+__attribute__((__import_module__("apex:tool/terminal@1.6.0"), __import_name__("read")))
 extern void __wasm_import_terminal_read(int64_t, int32_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/terminal@1.5.0"), __import_name__("send")))
+__attribute__((__import_module__("apex:tool/terminal@1.6.0"), __import_name__("send")))
 extern void __wasm_import_terminal_send(int64_t, uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/terminal@1.5.0"), __import_name__("open")))
+__attribute__((__import_module__("apex:tool/terminal@1.6.0"), __import_name__("open")))
 extern void __wasm_import_terminal_open(uint8_t *, size_t, uint8_t *, size_t, uint8_t *, size_t, int32_t, int64_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/terminal@1.5.0"), __import_name__("started")))
+__attribute__((__import_module__("apex:tool/terminal@1.6.0"), __import_name__("started")))
 extern void __wasm_import_terminal_started(int64_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/terminal@1.5.0"), __import_name__("close")))
+__attribute__((__import_module__("apex:tool/terminal@1.6.0"), __import_name__("close")))
 extern void __wasm_import_terminal_close(int64_t, uint8_t *);
 
-// Imported Functions from `apex:tool/selections@1.5.0`
+// Imported Functions from `apex:tool/selections@1.6.0`
 
-__attribute__((__import_module__("apex:tool/selections@1.5.0"), __import_name__("current")))
+__attribute__((__import_module__("apex:tool/selections@1.6.0"), __import_name__("current")))
 extern void __wasm_import_selections_current(int64_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/selections@1.5.0"), __import_name__("select")))
+__attribute__((__import_module__("apex:tool/selections@1.6.0"), __import_name__("select")))
 extern void __wasm_import_selections_select(int64_t, int64_t, uint8_t *, size_t, int32_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/selections@1.5.0"), __import_name__("run-action")))
+__attribute__((__import_module__("apex:tool/selections@1.6.0"), __import_name__("run-action")))
 extern void __wasm_import_selections_run_action(int64_t, uint8_t *, size_t, uint8_t *);
 
-// Imported Functions from `apex:tool/services@1.5.0`
+// Imported Functions from `apex:tool/services@1.6.0`
 
-__attribute__((__import_module__("apex:tool/services@1.5.0"), __import_name__("provide")))
+__attribute__((__import_module__("apex:tool/services@1.6.0"), __import_name__("provide")))
 extern void __wasm_import_services_provide(uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/services@1.5.0"), __import_name__("call")))
+__attribute__((__import_module__("apex:tool/services@1.6.0"), __import_name__("call")))
 extern void __wasm_import_services_call(uint8_t *, size_t, int32_t, int64_t, uint8_t *, size_t, int32_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/services@1.5.0"), __import_name__("defer")))
+__attribute__((__import_module__("apex:tool/services@1.6.0"), __import_name__("defer")))
 extern void __wasm_import_services_defer(uint8_t *);
 
-__attribute__((__import_module__("apex:tool/services@1.5.0"), __import_name__("reply")))
+__attribute__((__import_module__("apex:tool/services@1.6.0"), __import_name__("reply")))
 extern void __wasm_import_services_reply(int64_t, int32_t, uint8_t *, uint8_t *, size_t, int32_t, uint8_t *);
 
-// Imported Functions from `apex:tool/directories@1.5.0`
+// Imported Functions from `apex:tool/directories@1.6.0`
 
-__attribute__((__import_module__("apex:tool/directories@1.5.0"), __import_name__("read-directory")))
+__attribute__((__import_module__("apex:tool/directories@1.6.0"), __import_name__("read-directory")))
 extern void __wasm_import_directories_read_directory(uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/directories@1.5.0"), __import_name__("watch-directories")))
+__attribute__((__import_module__("apex:tool/directories@1.6.0"), __import_name__("watch-directories")))
 extern void __wasm_import_directories_watch_directories(uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/directories@1.5.0"), __import_name__("check-writable")))
+__attribute__((__import_module__("apex:tool/directories@1.6.0"), __import_name__("check-writable")))
 extern void __wasm_import_directories_check_writable(uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/directories@1.5.0"), __import_name__("create-directory")))
+__attribute__((__import_module__("apex:tool/directories@1.6.0"), __import_name__("create-directory")))
 extern void __wasm_import_directories_create_directory(uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/directories@1.5.0"), __import_name__("trash")))
+__attribute__((__import_module__("apex:tool/directories@1.6.0"), __import_name__("trash")))
 extern void __wasm_import_directories_trash(uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/directories@1.5.0"), __import_name__("copy")))
+__attribute__((__import_module__("apex:tool/directories@1.6.0"), __import_name__("copy")))
 extern void __wasm_import_directories_copy(uint8_t *, size_t, uint8_t *, size_t, uint8_t *);
 
-// Imported Functions from `apex:tool/http@1.5.0`
+// Imported Functions from `apex:tool/http@1.6.0`
 
-__attribute__((__import_module__("apex:tool/http@1.5.0"), __import_name__("fetch")))
+__attribute__((__import_module__("apex:tool/http@1.6.0"), __import_name__("fetch")))
 extern void __wasm_import_http_fetch(uint8_t *, size_t, uint8_t *, size_t, uint8_t *, size_t, uint8_t *, size_t, int32_t, uint8_t *);
 
-// Imported Functions from `apex:tool/highlighting@1.5.0`
+// Imported Functions from `apex:tool/highlighting@1.6.0`
 
-__attribute__((__import_module__("apex:tool/highlighting@1.5.0"), __import_name__("mark-popup")))
+__attribute__((__import_module__("apex:tool/highlighting@1.6.0"), __import_name__("mark-popup")))
 extern void __wasm_import_highlighting_mark_popup(int64_t, uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/highlighting@1.5.0"), __import_name__("mark-documentation")))
+__attribute__((__import_module__("apex:tool/highlighting@1.6.0"), __import_name__("mark-documentation")))
 extern void __wasm_import_highlighting_mark_documentation(int64_t, int32_t, uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/highlighting@1.5.0"), __import_name__("provide-highlighting")))
+__attribute__((__import_module__("apex:tool/highlighting@1.6.0"), __import_name__("provide-highlighting")))
 extern void __wasm_import_highlighting_provide_highlighting(uint8_t *);
 
-__attribute__((__import_module__("apex:tool/highlighting@1.5.0"), __import_name__("find-language")))
+__attribute__((__import_module__("apex:tool/highlighting@1.6.0"), __import_name__("find-language")))
 extern void __wasm_import_highlighting_find_language(uint8_t *, size_t, int32_t, int64_t, uint8_t *);
 
-// Imported Functions from `apex:tool/comparisons@1.5.0`
+// Imported Functions from `apex:tool/comparisons@1.6.0`
 
-__attribute__((__import_module__("apex:tool/comparisons@1.5.0"), __import_name__("changes")))
+__attribute__((__import_module__("apex:tool/comparisons@1.6.0"), __import_name__("changes")))
 extern void __wasm_import_comparisons_changes(uint8_t *, size_t, uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/comparisons@1.5.0"), __import_name__("show")))
+__attribute__((__import_module__("apex:tool/comparisons@1.6.0"), __import_name__("show")))
 extern void __wasm_import_comparisons_show(uint8_t *, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/comparisons@1.5.0"), __import_name__("update")))
+__attribute__((__import_module__("apex:tool/comparisons@1.6.0"), __import_name__("update")))
 extern void __wasm_import_comparisons_update(uint8_t *, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/comparisons@1.5.0"), __import_name__("close")))
+__attribute__((__import_module__("apex:tool/comparisons@1.6.0"), __import_name__("close")))
 extern void __wasm_import_comparisons_close(uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/comparisons@1.5.0"), __import_name__("place-of")))
+__attribute__((__import_module__("apex:tool/comparisons@1.6.0"), __import_name__("place-of")))
 extern void __wasm_import_comparisons_place_of(int64_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/comparisons@1.5.0"), __import_name__("follow-rows")))
+__attribute__((__import_module__("apex:tool/comparisons@1.6.0"), __import_name__("follow-rows")))
 extern void __wasm_import_comparisons_follow_rows(uint8_t *, size_t, uint8_t *, size_t, uint8_t *);
 
-// Imported Functions from `apex:tool/history@1.5.0`
+// Imported Functions from `apex:tool/history@1.6.0`
 
-__attribute__((__import_module__("apex:tool/history@1.5.0"), __import_name__("store")))
+__attribute__((__import_module__("apex:tool/history@1.6.0"), __import_name__("store")))
 extern void __wasm_import_history_store(uint8_t *, size_t, uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/history@1.5.0"), __import_name__("store-contents")))
+__attribute__((__import_module__("apex:tool/history@1.6.0"), __import_name__("store-contents")))
 extern void __wasm_import_history_store_contents(uint8_t *, size_t, uint8_t *, size_t, uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/history@1.5.0"), __import_name__("mark")))
+__attribute__((__import_module__("apex:tool/history@1.6.0"), __import_name__("mark")))
 extern void __wasm_import_history_mark(uint8_t *, size_t, uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/history@1.5.0"), __import_name__("versions")))
+__attribute__((__import_module__("apex:tool/history@1.6.0"), __import_name__("versions")))
 extern void __wasm_import_history_versions(uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/history@1.5.0"), __import_name__("read")))
+__attribute__((__import_module__("apex:tool/history@1.6.0"), __import_name__("read")))
 extern void __wasm_import_history_read(uint8_t *, size_t, int64_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/history@1.5.0"), __import_name__("snapshot")))
+__attribute__((__import_module__("apex:tool/history@1.6.0"), __import_name__("snapshot")))
 extern void __wasm_import_history_snapshot(uint8_t *, size_t, uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/history@1.5.0"), __import_name__("snapshots")))
+__attribute__((__import_module__("apex:tool/history@1.6.0"), __import_name__("snapshots")))
 extern void __wasm_import_history_snapshots(uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/history@1.5.0"), __import_name__("changes")))
+__attribute__((__import_module__("apex:tool/history@1.6.0"), __import_name__("changes")))
 extern void __wasm_import_history_changes(uint8_t *, size_t, uint8_t *, size_t, uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/history@1.5.0"), __import_name__("changed-texts")))
+__attribute__((__import_module__("apex:tool/history@1.6.0"), __import_name__("changed-texts")))
 extern void __wasm_import_history_changed_texts(uint8_t *, size_t, uint8_t *, size_t, uint8_t *, size_t, uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/history@1.5.0"), __import_name__("revert")))
+__attribute__((__import_module__("apex:tool/history@1.6.0"), __import_name__("revert")))
 extern void __wasm_import_history_revert(uint8_t *, size_t, uint8_t *, size_t, uint8_t *, size_t, uint8_t *, size_t, int32_t, uint8_t *);
 
-// Imported Functions from `apex:tool/status@1.5.0`
+// Imported Functions from `apex:tool/status@1.6.0`
 
-__attribute__((__import_module__("apex:tool/status@1.5.0"), __import_name__("set-segment")))
+__attribute__((__import_module__("apex:tool/status@1.6.0"), __import_name__("set-segment")))
 extern void __wasm_import_status_set_segment(uint8_t *, size_t, uint8_t *, size_t, uint8_t *, size_t, uint8_t *);
 
-// Imported Functions from `apex:tool/prompts@1.5.0`
+// Imported Functions from `apex:tool/prompts@1.6.0`
 
-__attribute__((__import_module__("apex:tool/prompts@1.5.0"), __import_name__("ask-secret")))
+__attribute__((__import_module__("apex:tool/prompts@1.6.0"), __import_name__("ask-secret")))
 extern void __wasm_import_prompts_ask_secret(int64_t, uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/prompts@1.5.0"), __import_name__("authenticate")))
+__attribute__((__import_module__("apex:tool/prompts@1.6.0"), __import_name__("authenticate")))
 extern void __wasm_import_prompts_authenticate(int64_t, int64_t, uint8_t *);
 
-// Imported Functions from `apex:tool/streams@1.5.0`
+// Imported Functions from `apex:tool/streams@1.6.0`
 
-__attribute__((__import_module__("apex:tool/streams@1.5.0"), __import_name__("fetch")))
+__attribute__((__import_module__("apex:tool/streams@1.6.0"), __import_name__("fetch")))
 extern void __wasm_import_streams_fetch(uint8_t *, size_t, uint8_t *, size_t, uint8_t *, size_t, uint8_t *, size_t, int32_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/streams@1.5.0"), __import_name__("head")))
+__attribute__((__import_module__("apex:tool/streams@1.6.0"), __import_name__("head")))
 extern void __wasm_import_streams_head(int64_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/streams@1.5.0"), __import_name__("connect")))
+__attribute__((__import_module__("apex:tool/streams@1.6.0"), __import_name__("connect")))
 extern void __wasm_import_streams_connect(int64_t, int32_t, int32_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/streams@1.5.0"), __import_name__("pause")))
+__attribute__((__import_module__("apex:tool/streams@1.6.0"), __import_name__("pause")))
 extern void __wasm_import_streams_pause(int64_t, int32_t, uint8_t *);
 
-// Imported Functions from `apex:tool/secrets@1.5.0`
+// Imported Functions from `apex:tool/secrets@1.6.0`
 
-__attribute__((__import_module__("apex:tool/secrets@1.5.0"), __import_name__("load")))
+__attribute__((__import_module__("apex:tool/secrets@1.6.0"), __import_name__("load")))
 extern void __wasm_import_secrets_load(uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/secrets@1.5.0"), __import_name__("store")))
+__attribute__((__import_module__("apex:tool/secrets@1.6.0"), __import_name__("store")))
 extern void __wasm_import_secrets_store(uint8_t *, size_t, int32_t, uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/secrets@1.5.0"), __import_name__("names")))
+__attribute__((__import_module__("apex:tool/secrets@1.6.0"), __import_name__("names")))
 extern void __wasm_import_secrets_names(uint8_t *);
 
-// Imported Functions from `apex:tool/diagnostics@1.5.0`
+// Imported Functions from `apex:tool/diagnostics@1.6.0`
 
-__attribute__((__import_module__("apex:tool/diagnostics@1.5.0"), __import_name__("read")))
+__attribute__((__import_module__("apex:tool/diagnostics@1.6.0"), __import_name__("read")))
 extern void __wasm_import_diagnostics_read(int32_t, int64_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/diagnostics@1.5.0"), __import_name__("watch")))
+__attribute__((__import_module__("apex:tool/diagnostics@1.6.0"), __import_name__("watch")))
 extern void __wasm_import_diagnostics_watch(uint8_t *);
 
-// Imported Functions from `apex:tool/machine@1.5.0`
+// Imported Functions from `apex:tool/machine@1.6.0`
 
-__attribute__((__import_module__("apex:tool/machine@1.5.0"), __import_name__("variable")))
+__attribute__((__import_module__("apex:tool/machine@1.6.0"), __import_name__("variable")))
 extern void __wasm_import_machine_variable(uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/machine@1.5.0"), __import_name__("utc-offset")))
+__attribute__((__import_module__("apex:tool/machine@1.6.0"), __import_name__("utc-offset")))
 extern int32_t __wasm_import_machine_utc_offset(int32_t);
 
-// Imported Functions from `apex:tool/consoles@1.5.0`
+// Imported Functions from `apex:tool/consoles@1.6.0`
 
-__attribute__((__import_module__("apex:tool/consoles@1.5.0"), __import_name__("show")))
+__attribute__((__import_module__("apex:tool/consoles@1.6.0"), __import_name__("show")))
 extern void __wasm_import_consoles_show(uint8_t *, size_t, int32_t, int32_t, int32_t, int64_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/consoles@1.5.0"), __import_name__("append")))
+__attribute__((__import_module__("apex:tool/consoles@1.6.0"), __import_name__("append")))
 extern void __wasm_import_consoles_append(uint8_t *, size_t, uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/consoles@1.5.0"), __import_name__("clear")))
+__attribute__((__import_module__("apex:tool/consoles@1.6.0"), __import_name__("clear")))
 extern void __wasm_import_consoles_clear(uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/consoles@1.5.0"), __import_name__("set-status")))
+__attribute__((__import_module__("apex:tool/consoles@1.6.0"), __import_name__("set-status")))
 extern void __wasm_import_consoles_set_status(uint8_t *, size_t, uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/consoles@1.5.0"), __import_name__("close")))
+__attribute__((__import_module__("apex:tool/consoles@1.6.0"), __import_name__("close")))
 extern void __wasm_import_consoles_close(uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/consoles@1.5.0"), __import_name__("exists")))
+__attribute__((__import_module__("apex:tool/consoles@1.6.0"), __import_name__("exists")))
 extern int32_t __wasm_import_consoles_exists(uint8_t *, size_t);
 
-// Imported Functions from `apex:tool/questions@1.5.0`
+// Imported Functions from `apex:tool/questions@1.6.0`
 
-__attribute__((__import_module__("apex:tool/questions@1.5.0"), __import_name__("ask")))
+__attribute__((__import_module__("apex:tool/questions@1.6.0"), __import_name__("ask")))
 extern void __wasm_import_questions_ask(uint8_t *, size_t, uint8_t *, size_t, uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/questions@1.5.0"), __import_name__("withdraw")))
+__attribute__((__import_module__("apex:tool/questions@1.6.0"), __import_name__("withdraw")))
 extern void __wasm_import_questions_withdraw(int64_t);
 
-__attribute__((__import_module__("apex:tool/questions@1.5.0"), __import_name__("offer")))
+__attribute__((__import_module__("apex:tool/questions@1.6.0"), __import_name__("offer")))
 extern void __wasm_import_questions_offer(int64_t, uint8_t *, size_t, uint8_t *, size_t, uint8_t *, size_t, uint8_t *);
 
-// Imported Functions from `apex:tool/input@1.5.0`
+// Imported Functions from `apex:tool/input@1.6.0`
 
-__attribute__((__import_module__("apex:tool/input@1.5.0"), __import_name__("bind")))
+__attribute__((__import_module__("apex:tool/input@1.6.0"), __import_name__("bind")))
 extern void __wasm_import_input_bind(int32_t, uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/input@1.5.0"), __import_name__("read-key")))
+__attribute__((__import_module__("apex:tool/input@1.6.0"), __import_name__("read-key")))
 extern void __wasm_import_input_read_key(int64_t, uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/input@1.5.0"), __import_name__("pass-key")))
+__attribute__((__import_module__("apex:tool/input@1.6.0"), __import_name__("pass-key")))
 extern void __wasm_import_input_pass_key(int64_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/input@1.5.0"), __import_name__("release-keys")))
+__attribute__((__import_module__("apex:tool/input@1.6.0"), __import_name__("release-keys")))
 extern void __wasm_import_input_release_keys(int64_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/input@1.5.0"), __import_name__("move-to")))
+__attribute__((__import_module__("apex:tool/input@1.6.0"), __import_name__("move-to")))
 extern void __wasm_import_input_move_to(int64_t, int64_t, int64_t, int64_t, int32_t, uint8_t *);
 
-// Imported Functions from `apex:tool/timeline@1.5.0`
+// Imported Functions from `apex:tool/timeline@1.6.0`
 
-__attribute__((__import_module__("apex:tool/timeline@1.5.0"), __import_name__("begin")))
+__attribute__((__import_module__("apex:tool/timeline@1.6.0"), __import_name__("begin")))
 extern void __wasm_import_timeline_begin(uint8_t *, size_t, uint8_t *, size_t, uint8_t *, size_t, int32_t, uint8_t *, size_t, int32_t, uint8_t *, size_t, uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/timeline@1.5.0"), __import_name__("end")))
+__attribute__((__import_module__("apex:tool/timeline@1.6.0"), __import_name__("end")))
 extern void __wasm_import_timeline_end(int64_t, uint8_t *, size_t, uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/timeline@1.5.0"), __import_name__("cancel")))
+__attribute__((__import_module__("apex:tool/timeline@1.6.0"), __import_name__("cancel")))
 extern void __wasm_import_timeline_cancel(int64_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/timeline@1.5.0"), __import_name__("add")))
+__attribute__((__import_module__("apex:tool/timeline@1.6.0"), __import_name__("add")))
 extern void __wasm_import_timeline_add(uint8_t *, size_t, uint8_t *, size_t, uint8_t *, size_t, int32_t, uint8_t *, size_t, int32_t, uint8_t *, size_t, uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/timeline@1.5.0"), __import_name__("operations")))
+__attribute__((__import_module__("apex:tool/timeline@1.6.0"), __import_name__("operations")))
 extern void __wasm_import_timeline_operations(uint8_t *, size_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/timeline@1.5.0"), __import_name__("note")))
+__attribute__((__import_module__("apex:tool/timeline@1.6.0"), __import_name__("note")))
 extern void __wasm_import_timeline_note(uint8_t *, size_t, int64_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/timeline@1.5.0"), __import_name__("take-back")))
+__attribute__((__import_module__("apex:tool/timeline@1.6.0"), __import_name__("take-back")))
 extern void __wasm_import_timeline_take_back(uint8_t *, uint8_t *);
 
-// Imported Functions from `apex:tool/resources@1.5.0`
+// Imported Functions from `apex:tool/resources@1.6.0`
 
-__attribute__((__import_module__("apex:tool/resources@1.5.0"), __import_name__("skip-edits")))
+__attribute__((__import_module__("apex:tool/resources@1.6.0"), __import_name__("skip-edits")))
 extern void __wasm_import_resources_skip_edits(int64_t, int32_t);
 
-__attribute__((__import_module__("apex:tool/resources@1.5.0"), __import_name__("release-memory")))
+__attribute__((__import_module__("apex:tool/resources@1.6.0"), __import_name__("release-memory")))
 extern void __wasm_import_resources_release_memory(uint8_t *, size_t);
 
-// Imported Functions from `apex:tool/answers@1.5.0`
+// Imported Functions from `apex:tool/answers@1.6.0`
 
-__attribute__((__import_module__("apex:tool/answers@1.5.0"), __import_name__("diagnostics")))
+__attribute__((__import_module__("apex:tool/answers@1.6.0"), __import_name__("diagnostics")))
 extern void __wasm_import_answers_diagnostics(int64_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/answers@1.5.0"), __import_name__("versions")))
+__attribute__((__import_module__("apex:tool/answers@1.6.0"), __import_name__("versions")))
 extern void __wasm_import_answers_versions(int64_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/answers@1.5.0"), __import_name__("snapshot")))
+__attribute__((__import_module__("apex:tool/answers@1.6.0"), __import_name__("snapshot")))
 extern void __wasm_import_answers_snapshot(int64_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/answers@1.5.0"), __import_name__("snapshots")))
+__attribute__((__import_module__("apex:tool/answers@1.6.0"), __import_name__("snapshots")))
 extern void __wasm_import_answers_snapshots(int64_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/answers@1.5.0"), __import_name__("changes")))
+__attribute__((__import_module__("apex:tool/answers@1.6.0"), __import_name__("changes")))
 extern void __wasm_import_answers_changes(int64_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/answers@1.5.0"), __import_name__("changed-texts")))
+__attribute__((__import_module__("apex:tool/answers@1.6.0"), __import_name__("changed-texts")))
 extern void __wasm_import_answers_changed_texts(int64_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/answers@1.5.0"), __import_name__("operations")))
+__attribute__((__import_module__("apex:tool/answers@1.6.0"), __import_name__("operations")))
 extern void __wasm_import_answers_operations(int64_t, uint8_t *);
 
-__attribute__((__import_module__("apex:tool/answers@1.5.0"), __import_name__("taken-back")))
+__attribute__((__import_module__("apex:tool/answers@1.6.0"), __import_name__("taken-back")))
 extern void __wasm_import_answers_taken_back(int64_t, uint8_t *);
 
-// Imported Functions from `apex:tool/hovers@1.5.0`
+// Imported Functions from `apex:tool/hovers@1.6.0`
 
-__attribute__((__import_module__("apex:tool/hovers@1.5.0"), __import_name__("provide")))
+__attribute__((__import_module__("apex:tool/hovers@1.6.0"), __import_name__("provide")))
 extern void __wasm_import_hovers_provide(uint8_t *);
 
-__attribute__((__import_module__("apex:tool/hovers@1.5.0"), __import_name__("answer")))
+__attribute__((__import_module__("apex:tool/hovers@1.6.0"), __import_name__("answer")))
 extern void __wasm_import_hovers_answer(int64_t, int64_t, int64_t, uint8_t *, size_t, uint8_t *, size_t, uint8_t *);
 
-// Exported Functions from `apex:tool/lifecycle@1.5.0`
+// Exported Functions from `apex:tool/lifecycle@1.6.0`
 
-__attribute__((__weak__, __export_name__("cabi_post_apex:tool/lifecycle@1.5.0#start")))
+__attribute__((__weak__, __export_name__("cabi_post_apex:tool/lifecycle@1.6.0#start")))
 void __wasm_export_exports_lifecycle_start_post_return(uint8_t * arg0) {
   switch ((int32_t) (int32_t) *((uint8_t*) (arg0 + 0))) {
     case 0: {
@@ -673,9 +682,9 @@ void __wasm_export_exports_lifecycle_start_post_return(uint8_t * arg0) {
 }
 
 
-// Exported Functions from `apex:tool/follower@1.5.0`
+// Exported Functions from `apex:tool/follower@1.6.0`
 
-__attribute__((__weak__, __export_name__("cabi_post_apex:tool/follower@1.5.0#apply")))
+__attribute__((__weak__, __export_name__("cabi_post_apex:tool/follower@1.6.0#apply")))
 void __wasm_export_exports_follower_apply_post_return(uint8_t * arg0) {
   switch ((int32_t) (int32_t) *((uint8_t*) (arg0 + 0))) {
     case 0: {
@@ -690,12 +699,12 @@ void __wasm_export_exports_follower_apply_post_return(uint8_t * arg0) {
   }
 }
 
-// Exported Functions from `apex:tool/outcomes@1.5.0`
+// Exported Functions from `apex:tool/outcomes@1.6.0`
 
 
-// Exported Functions from `apex:tool/commands@1.5.0`
+// Exported Functions from `apex:tool/commands@1.6.0`
 
-__attribute__((__weak__, __export_name__("cabi_post_apex:tool/commands@1.5.0#list-commands")))
+__attribute__((__weak__, __export_name__("cabi_post_apex:tool/commands@1.6.0#list-commands")))
 void __wasm_export_exports_commands_list_commands_post_return(uint8_t * arg0) {
   size_t len = *((size_t*) (arg0 + sizeof(void*)));
   if (len > 0) {
@@ -714,7 +723,7 @@ void __wasm_export_exports_commands_list_commands_post_return(uint8_t * arg0) {
   }
 }
 
-__attribute__((__weak__, __export_name__("cabi_post_apex:tool/commands@1.5.0#run")))
+__attribute__((__weak__, __export_name__("cabi_post_apex:tool/commands@1.6.0#run")))
 void __wasm_export_exports_commands_run_post_return(uint8_t * arg0) {
   switch ((int32_t) (int32_t) *((uint8_t*) (arg0 + 0))) {
     case 0: {
@@ -729,9 +738,9 @@ void __wasm_export_exports_commands_run_post_return(uint8_t * arg0) {
   }
 }
 
-// Exported Functions from `apex:tool/plumber@1.5.0`
+// Exported Functions from `apex:tool/plumber@1.6.0`
 
-__attribute__((__weak__, __export_name__("cabi_post_apex:tool/plumber@1.5.0#plumb")))
+__attribute__((__weak__, __export_name__("cabi_post_apex:tool/plumber@1.6.0#plumb")))
 void __wasm_export_exports_plumber_plumb_post_return(uint8_t * arg0) {
   switch ((int32_t) (int32_t) *((uint8_t*) (arg0 + 0))) {
     case 0: {
@@ -746,17 +755,17 @@ void __wasm_export_exports_plumber_plumb_post_return(uint8_t * arg0) {
   }
 }
 
-// Exported Functions from `apex:tool/alarms@1.5.0`
+// Exported Functions from `apex:tool/alarms@1.6.0`
 
 
-// Exported Functions from `apex:tool/children@1.5.0`
+// Exported Functions from `apex:tool/children@1.6.0`
 
 
 
 
-// Exported Functions from `apex:tool/transfer@1.5.0`
+// Exported Functions from `apex:tool/transfer@1.6.0`
 
-__attribute__((__weak__, __export_name__("cabi_post_apex:tool/transfer@1.5.0#suspend")))
+__attribute__((__weak__, __export_name__("cabi_post_apex:tool/transfer@1.6.0#suspend")))
 void __wasm_export_exports_transfer_suspend_post_return(uint8_t * arg0) {
   size_t len = *((size_t*) (arg0 + sizeof(void*)));
   if (len > 0) {
@@ -770,27 +779,27 @@ void __wasm_export_exports_transfer_suspend_post_return(uint8_t * arg0) {
 }
 
 
-// Exported Functions from `apex:tool/responses@1.5.0`
+// Exported Functions from `apex:tool/responses@1.6.0`
 
 
 
 
 
 
-// Exported Functions from `apex:tool/save-hook@1.5.0`
+// Exported Functions from `apex:tool/save-hook@1.6.0`
 
 
-// Exported Functions from `apex:tool/overlay-events@1.5.0`
-
-
-
+// Exported Functions from `apex:tool/overlay-events@1.6.0`
 
 
 
 
-// Exported Functions from `apex:tool/service-provider@1.5.0`
 
-__attribute__((__weak__, __export_name__("cabi_post_apex:tool/service-provider@1.5.0#answer")))
+
+
+// Exported Functions from `apex:tool/service-provider@1.6.0`
+
+__attribute__((__weak__, __export_name__("cabi_post_apex:tool/service-provider@1.6.0#answer")))
 void __wasm_export_exports_service_provider_answer_post_return(uint8_t * arg0) {
   switch ((int32_t) (int32_t) *((uint8_t*) (arg0 + 0))) {
     case 0: {
@@ -808,12 +817,12 @@ void __wasm_export_exports_service_provider_answer_post_return(uint8_t * arg0) {
   }
 }
 
-// Exported Functions from `apex:tool/http-responses@1.5.0`
+// Exported Functions from `apex:tool/http-responses@1.6.0`
 
 
-// Exported Functions from `apex:tool/highlighter@1.5.0`
+// Exported Functions from `apex:tool/highlighter@1.6.0`
 
-__attribute__((__weak__, __export_name__("cabi_post_apex:tool/highlighter@1.5.0#highlight")))
+__attribute__((__weak__, __export_name__("cabi_post_apex:tool/highlighter@1.6.0#highlight")))
 void __wasm_export_exports_highlighter_highlight_post_return(uint8_t * arg0) {
   size_t len = *((size_t*) (arg0 + sizeof(void*)));
   if (len > 0) {
@@ -829,48 +838,48 @@ void __wasm_export_exports_highlighter_highlight_post_return(uint8_t * arg0) {
   }
 }
 
-// Exported Functions from `apex:tool/session-events@1.5.0`
+// Exported Functions from `apex:tool/session-events@1.6.0`
 
 
 
 
-// Exported Functions from `apex:tool/buffer-events@1.5.0`
+// Exported Functions from `apex:tool/buffer-events@1.6.0`
 
 
 
-// Exported Functions from `apex:tool/repository-events@1.5.0`
+// Exported Functions from `apex:tool/repository-events@1.6.0`
 
 
-// Exported Functions from `apex:tool/viewport-events@1.5.0`
+// Exported Functions from `apex:tool/viewport-events@1.6.0`
 
 
-// Exported Functions from `apex:tool/diagnostic-events@1.5.0`
+// Exported Functions from `apex:tool/diagnostic-events@1.6.0`
 
 
-// Exported Functions from `apex:tool/trust-events@1.5.0`
-
-
-
-// Exported Functions from `apex:tool/input-events@1.5.0`
+// Exported Functions from `apex:tool/trust-events@1.6.0`
 
 
 
-// Exported Functions from `apex:tool/console-events@1.5.0`
+// Exported Functions from `apex:tool/input-events@1.6.0`
 
 
-// Exported Functions from `apex:tool/question-events@1.5.0`
+
+// Exported Functions from `apex:tool/console-events@1.6.0`
 
 
-// Exported Functions from `apex:tool/completion-events@1.5.0`
+// Exported Functions from `apex:tool/question-events@1.6.0`
 
 
-// Exported Functions from `apex:tool/hover-events@1.5.0`
+// Exported Functions from `apex:tool/completion-events@1.6.0`
 
 
-// Exported Functions from `apex:tool/service-events@1.5.0`
+// Exported Functions from `apex:tool/hover-events@1.6.0`
 
 
-// Exported Functions from `apex:tool/resource-events@1.5.0`
+// Exported Functions from `apex:tool/service-events@1.6.0`
+
+
+// Exported Functions from `apex:tool/resource-events@1.6.0`
 
 
 // Canonical ABI intrinsics
@@ -1116,6 +1125,13 @@ void session_result_span_error_free(session_result_span_error_t *ptr) {
 }
 
 void session_result_void_error_free(session_result_void_error_t *ptr) {
+  if (!ptr->is_err) {
+  } else {
+    session_error_free(&ptr->val.err);
+  }
+}
+
+void session_result_edit_cause_error_free(session_result_edit_cause_error_t *ptr) {
   if (!ptr->is_err) {
   } else {
     session_error_free(&ptr->val.err);
@@ -1537,6 +1553,11 @@ void decorations_decoration_free(decorations_decoration_t *ptr) {
   apex_string_free(&ptr->text);
 }
 
+void decorations_button_free(decorations_button_t *ptr) {
+  apex_string_free(&ptr->label);
+  apex_string_free(&ptr->command);
+}
+
 void decorations_option_span_free(decorations_option_span_t *ptr) {
   if (ptr->is_some) {
   }
@@ -1557,6 +1578,17 @@ void decorations_result_void_error_free(decorations_result_void_error_t *ptr) {
   if (!ptr->is_err) {
   } else {
     decorations_error_free(&ptr->val.err);
+  }
+}
+
+void decorations_list_button_free(decorations_list_button_t *ptr) {
+  size_t list_len = ptr->len;
+  if (list_len > 0) {
+    decorations_button_t *list_ptr = ptr->ptr;
+    for (size_t i = 0; i < list_len; i++) {
+      decorations_button_free(&list_ptr[i]);
+    }
+    free(list_ptr);
   }
 }
 
@@ -3309,6 +3341,37 @@ bool session_batch_continues(void) {
   return ret;
 }
 
+bool session_cause_of(session_buffer_id_t buffer, session_version_t after, session_edit_cause_t *ret, session_error_t *err) {
+  __attribute__((__aligned__(sizeof(void*))))
+  uint8_t ret_area[(5*sizeof(void*))];
+  uint8_t *ptr = (uint8_t *) &ret_area;
+  __wasm_import_session_cause_of((int64_t) (buffer), (int64_t) (after), ptr);
+  session_result_edit_cause_error_t result;
+  switch ((int32_t) *((uint8_t*) (ptr + 0))) {
+    case 0: {
+      result.is_err = false;
+      result.val.ok = (int32_t) *((uint8_t*) (ptr + sizeof(void*)));
+      break;
+    }
+    case 1: {
+      result.is_err = true;
+      result.val.err = (types_error_t) {
+        (uint32_t) (uint32_t) (*((int32_t*) (ptr + sizeof(void*)))),
+        (apex_string_t) (apex_string_t) { (uint8_t*)(*((uint8_t **) (ptr + (2*sizeof(void*))))), (*((size_t*) (ptr + (3*sizeof(void*))))) },
+        (bool) (int32_t) *((uint8_t*) (ptr + (4*sizeof(void*)))),
+      };
+      break;
+    }
+  }
+  if (!result.is_err) {
+    *ret = result.val.ok;
+    return 1;
+  } else {
+    *err = result.val.err;
+    return 0;
+  }
+}
+
 bool positions_to_line_column(positions_buffer_id_t id, uint64_t q, uint32_t unit, positions_line_column_t *ret, positions_error_t *err) {
   __attribute__((__aligned__(8)))
   uint8_t ret_area[(8+4*sizeof(void*))];
@@ -3410,6 +3473,37 @@ bool proposals_jump(apex_string_t *place, proposals_jump_options_t options, prop
   uint8_t ret_area[(8+4*sizeof(void*))];
   uint8_t *ptr = (uint8_t *) &ret_area;
   __wasm_import_proposals_jump((uint8_t *) (*place).ptr, (*place).len, options, ptr);
+  proposals_result_proposal_id_error_t result;
+  switch ((int32_t) *((uint8_t*) (ptr + 0))) {
+    case 0: {
+      result.is_err = false;
+      result.val.ok = (uint64_t) (*((int64_t*) (ptr + 8)));
+      break;
+    }
+    case 1: {
+      result.is_err = true;
+      result.val.err = (types_error_t) {
+        (uint32_t) (uint32_t) (*((int32_t*) (ptr + 8))),
+        (apex_string_t) (apex_string_t) { (uint8_t*)(*((uint8_t **) (ptr + (8+1*sizeof(void*))))), (*((size_t*) (ptr + (8+2*sizeof(void*))))) },
+        (bool) (int32_t) *((uint8_t*) (ptr + (8+3*sizeof(void*)))),
+      };
+      break;
+    }
+  }
+  if (!result.is_err) {
+    *ret = result.val.ok;
+    return 1;
+  } else {
+    *err = result.val.err;
+    return 0;
+  }
+}
+
+bool proposals_react(uint64_t group, proposals_edit_t *reaction, proposals_proposal_id_t *ret, proposals_error_t *err) {
+  __attribute__((__aligned__(8)))
+  uint8_t ret_area[(8+4*sizeof(void*))];
+  uint8_t *ptr = (uint8_t *) &ret_area;
+  __wasm_import_proposals_react((int64_t) (group), (int64_t) ((*reaction).buffer), (int64_t) ((*reaction).base), (uint8_t *) ((*reaction).splices).ptr, ((*reaction).splices).len, ptr);
   proposals_result_proposal_id_error_t result;
   switch ((int32_t) *((uint8_t*) (ptr + 0))) {
     case 0: {
@@ -4439,6 +4533,35 @@ bool decorations_set(decorations_buffer_id_t buffer, decorations_version_t base,
   }
   uint8_t *ptr = (uint8_t *) &ret_area;
   __wasm_import_decorations_set((int64_t) (buffer), (int64_t) (base), (uint8_t *) (*layer).ptr, (*layer).len, option, option1, option2, (uint8_t *) (*styles).ptr, (*styles).len, (uint8_t *) (*items).ptr, (*items).len, ptr);
+  decorations_result_void_error_t result;
+  switch ((int32_t) *((uint8_t*) (ptr + 0))) {
+    case 0: {
+      result.is_err = false;
+      break;
+    }
+    case 1: {
+      result.is_err = true;
+      result.val.err = (types_error_t) {
+        (uint32_t) (uint32_t) (*((int32_t*) (ptr + sizeof(void*)))),
+        (apex_string_t) (apex_string_t) { (uint8_t*)(*((uint8_t **) (ptr + (2*sizeof(void*))))), (*((size_t*) (ptr + (3*sizeof(void*))))) },
+        (bool) (int32_t) *((uint8_t*) (ptr + (4*sizeof(void*)))),
+      };
+      break;
+    }
+  }
+  if (!result.is_err) {
+    return 1;
+  } else {
+    *err = result.val.err;
+    return 0;
+  }
+}
+
+bool decorations_set_buttons(decorations_buffer_id_t buffer, decorations_version_t base, apex_string_t *layer, decorations_list_button_t *buttons, decorations_error_t *err) {
+  __attribute__((__aligned__(sizeof(void*))))
+  uint8_t ret_area[(5*sizeof(void*))];
+  uint8_t *ptr = (uint8_t *) &ret_area;
+  __wasm_import_decorations_set_buttons((int64_t) (buffer), (int64_t) (base), (uint8_t *) (*layer).ptr, (*layer).len, (uint8_t *) (*buttons).ptr, (*buttons).len, ptr);
   decorations_result_void_error_t result;
   switch ((int32_t) *((uint8_t*) (ptr + 0))) {
     case 0: {
@@ -8406,7 +8529,7 @@ bool hovers_answer(uint64_t request, hovers_span_t *at, apex_string_t *text, hov
   }
 }
 
-__attribute__((__export_name__("apex:tool/lifecycle@1.5.0#start")))
+__attribute__((__export_name__("apex:tool/lifecycle@1.6.0#start")))
 uint8_t * __wasm_export_exports_lifecycle_start(uint8_t * arg, size_t arg0) {
   apex_list_tuple2_string_string_t arg1 = (apex_list_tuple2_string_string_t) { (apex_tuple2_string_string_t*)(arg), (arg0) };
   exports_lifecycle_result_interest_error_t ret;
@@ -8435,12 +8558,12 @@ uint8_t * __wasm_export_exports_lifecycle_start(uint8_t * arg, size_t arg0) {
   return ptr;
 }
 
-__attribute__((__export_name__("apex:tool/lifecycle@1.5.0#stop")))
+__attribute__((__export_name__("apex:tool/lifecycle@1.6.0#stop")))
 void __wasm_export_exports_lifecycle_stop(void) {
   exports_lifecycle_stop();
 }
 
-__attribute__((__export_name__("apex:tool/follower@1.5.0#apply")))
+__attribute__((__export_name__("apex:tool/follower@1.6.0#apply")))
 uint8_t * __wasm_export_exports_follower_apply(uint8_t * arg, size_t arg0) {
   exports_follower_list_entry_t arg1 = (exports_follower_list_entry_t) { (exports_follower_entry_t*)(arg), (arg0) };
   exports_follower_result_void_error_t ret;
@@ -8462,7 +8585,7 @@ uint8_t * __wasm_export_exports_follower_apply(uint8_t * arg, size_t arg0) {
   return ptr;
 }
 
-__attribute__((__export_name__("apex:tool/outcomes@1.5.0#decided")))
+__attribute__((__export_name__("apex:tool/outcomes@1.6.0#decided")))
 void __wasm_export_exports_outcomes_decided(int64_t arg, int32_t arg0, uint8_t * arg1, uint8_t * arg2, size_t arg3, int32_t arg4) {
   exports_outcomes_result_list_landed_error_t result;
   switch (arg0) {
@@ -8485,7 +8608,7 @@ void __wasm_export_exports_outcomes_decided(int64_t arg, int32_t arg0, uint8_t *
   exports_outcomes_decided((uint64_t) (arg), &arg5);
 }
 
-__attribute__((__export_name__("apex:tool/commands@1.5.0#list-commands")))
+__attribute__((__export_name__("apex:tool/commands@1.6.0#list-commands")))
 uint8_t * __wasm_export_exports_commands_list_commands(void) {
   exports_commands_list_command_t ret;
   exports_commands_list_commands(&ret);
@@ -8495,7 +8618,7 @@ uint8_t * __wasm_export_exports_commands_list_commands(void) {
   return ptr;
 }
 
-__attribute__((__export_name__("apex:tool/commands@1.5.0#run")))
+__attribute__((__export_name__("apex:tool/commands@1.6.0#run")))
 uint8_t * __wasm_export_exports_commands_run(uint8_t * arg) {
   apex_string_t arg0 = (apex_string_t) { (uint8_t*)(*((uint8_t **) (arg + 0))), (*((size_t*) (arg + sizeof(void*)))) };
   exports_commands_executed_t arg1 = (types_executed_t) {
@@ -8542,7 +8665,7 @@ uint8_t * __wasm_export_exports_commands_run(uint8_t * arg) {
   return ptr;
 }
 
-__attribute__((__export_name__("apex:tool/plumber@1.5.0#plumb")))
+__attribute__((__export_name__("apex:tool/plumber@1.6.0#plumb")))
 uint8_t * __wasm_export_exports_plumber_plumb(uint8_t * arg) {
   apex_string_t arg0 = (apex_string_t) { (uint8_t*)(*((uint8_t **) (arg + 0))), (*((size_t*) (arg + sizeof(void*)))) };
   exports_plumber_executed_t arg1 = (types_executed_t) {
@@ -8589,28 +8712,28 @@ uint8_t * __wasm_export_exports_plumber_plumb(uint8_t * arg) {
   return ptr;
 }
 
-__attribute__((__export_name__("apex:tool/alarms@1.5.0#fired")))
+__attribute__((__export_name__("apex:tool/alarms@1.6.0#fired")))
 void __wasm_export_exports_alarms_fired(int64_t arg) {
   exports_alarms_fired((uint64_t) (arg));
 }
 
-__attribute__((__export_name__("apex:tool/children@1.5.0#output")))
+__attribute__((__export_name__("apex:tool/children@1.6.0#output")))
 void __wasm_export_exports_children_output(int64_t arg, int32_t arg0, uint8_t * arg1, size_t arg2) {
   apex_list_u8_t arg3 = (apex_list_u8_t) { (uint8_t*)(arg1), (arg2) };
   exports_children_output((uint64_t) (arg), (uint32_t) (arg0), &arg3);
 }
 
-__attribute__((__export_name__("apex:tool/children@1.5.0#writable")))
+__attribute__((__export_name__("apex:tool/children@1.6.0#writable")))
 void __wasm_export_exports_children_writable(int64_t arg) {
   exports_children_writable((uint64_t) (arg));
 }
 
-__attribute__((__export_name__("apex:tool/children@1.5.0#exited")))
+__attribute__((__export_name__("apex:tool/children@1.6.0#exited")))
 void __wasm_export_exports_children_exited(int64_t arg, int32_t arg0, int32_t arg1) {
   exports_children_exited((uint64_t) (arg), arg0, arg1);
 }
 
-__attribute__((__export_name__("apex:tool/transfer@1.5.0#suspend")))
+__attribute__((__export_name__("apex:tool/transfer@1.6.0#suspend")))
 uint8_t * __wasm_export_exports_transfer_suspend(void) {
   apex_list_u8_t ret;
   exports_transfer_suspend(&ret);
@@ -8620,31 +8743,31 @@ uint8_t * __wasm_export_exports_transfer_suspend(void) {
   return ptr;
 }
 
-__attribute__((__export_name__("apex:tool/transfer@1.5.0#resume")))
+__attribute__((__export_name__("apex:tool/transfer@1.6.0#resume")))
 void __wasm_export_exports_transfer_resume(uint8_t * arg, size_t arg0) {
   apex_list_u8_t arg1 = (apex_list_u8_t) { (uint8_t*)(arg), (arg0) };
   exports_transfer_resume(&arg1);
 }
 
-__attribute__((__export_name__("apex:tool/responses@1.5.0#listed")))
+__attribute__((__export_name__("apex:tool/responses@1.6.0#listed")))
 void __wasm_export_exports_responses_listed(int64_t arg, uint8_t * arg0, size_t arg1) {
   apex_list_string_t arg2 = (apex_list_string_t) { (apex_string_t*)(arg0), (arg1) };
   exports_responses_listed((uint64_t) (arg), &arg2);
 }
 
-__attribute__((__export_name__("apex:tool/responses@1.5.0#matched")))
+__attribute__((__export_name__("apex:tool/responses@1.6.0#matched")))
 void __wasm_export_exports_responses_matched(int64_t arg, uint8_t * arg0, size_t arg1) {
   exports_responses_list_line_match_t arg2 = (exports_responses_list_line_match_t) { (exports_responses_line_match_t*)(arg0), (arg1) };
   exports_responses_matched((uint64_t) (arg), &arg2);
 }
 
-__attribute__((__export_name__("apex:tool/responses@1.5.0#changed")))
+__attribute__((__export_name__("apex:tool/responses@1.6.0#changed")))
 void __wasm_export_exports_responses_changed(int64_t arg, uint8_t * arg0, size_t arg1) {
   exports_responses_list_file_change_t arg2 = (exports_responses_list_file_change_t) { (exports_responses_file_change_t*)(arg0), (arg1) };
   exports_responses_changed((uint64_t) (arg), &arg2);
 }
 
-__attribute__((__export_name__("apex:tool/responses@1.5.0#finished")))
+__attribute__((__export_name__("apex:tool/responses@1.6.0#finished")))
 void __wasm_export_exports_responses_finished(int64_t arg, int32_t arg0, int64_t arg1, uint8_t * arg2, size_t arg3, int32_t arg4) {
   exports_responses_result_response_error_t result;
   switch (arg0) {
@@ -8671,24 +8794,24 @@ void __wasm_export_exports_responses_finished(int64_t arg, int32_t arg0, int64_t
   exports_responses_finished((uint64_t) (arg), &arg5);
 }
 
-__attribute__((__export_name__("apex:tool/responses@1.5.0#lease-ended")))
+__attribute__((__export_name__("apex:tool/responses@1.6.0#lease-ended")))
 void __wasm_export_exports_responses_lease_ended(int64_t arg) {
   exports_responses_lease_ended((uint64_t) (arg));
 }
 
-__attribute__((__export_name__("apex:tool/save-hook@1.5.0#before-put")))
+__attribute__((__export_name__("apex:tool/save-hook@1.6.0#before-put")))
 int32_t __wasm_export_exports_save_hook_before_put(int64_t arg, int64_t arg0) {
   bool ret = exports_save_hook_before_put((uint64_t) (arg), (uint64_t) (arg0));
   return ret;
 }
 
-__attribute__((__export_name__("apex:tool/overlay-events@1.5.0#query-changed")))
+__attribute__((__export_name__("apex:tool/overlay-events@1.6.0#query-changed")))
 void __wasm_export_exports_overlay_events_query_changed(int64_t arg, int64_t arg0, uint8_t * arg1, size_t arg2) {
   apex_string_t arg3 = (apex_string_t) { (uint8_t*)(arg1), (arg2) };
   exports_overlay_events_query_changed((uint64_t) (arg), (uint64_t) (arg0), &arg3);
 }
 
-__attribute__((__export_name__("apex:tool/overlay-events@1.5.0#picked")))
+__attribute__((__export_name__("apex:tool/overlay-events@1.6.0#picked")))
 void __wasm_export_exports_overlay_events_picked(int64_t arg, int64_t arg0, int32_t arg1, int32_t arg2, uint8_t * arg3, size_t arg4, int32_t arg5) {
   apex_option_u32_t option;
   switch (arg1) {
@@ -8711,18 +8834,18 @@ void __wasm_export_exports_overlay_events_picked(int64_t arg, int64_t arg0, int3
   exports_overlay_events_picked((uint64_t) (arg), &arg6);
 }
 
-__attribute__((__export_name__("apex:tool/overlay-events@1.5.0#submitted")))
+__attribute__((__export_name__("apex:tool/overlay-events@1.6.0#submitted")))
 void __wasm_export_exports_overlay_events_submitted(int64_t arg, uint8_t * arg0, size_t arg1) {
   apex_string_t arg2 = (apex_string_t) { (uint8_t*)(arg0), (arg1) };
   exports_overlay_events_submitted((uint64_t) (arg), &arg2);
 }
 
-__attribute__((__export_name__("apex:tool/overlay-events@1.5.0#cancelled")))
+__attribute__((__export_name__("apex:tool/overlay-events@1.6.0#cancelled")))
 void __wasm_export_exports_overlay_events_cancelled(int64_t arg) {
   exports_overlay_events_cancelled((uint64_t) (arg));
 }
 
-__attribute__((__export_name__("apex:tool/overlay-events@1.5.0#completion-requested")))
+__attribute__((__export_name__("apex:tool/overlay-events@1.6.0#completion-requested")))
 void __wasm_export_exports_overlay_events_completion_requested(int64_t arg, int64_t arg0, int64_t arg1, int64_t arg2, int64_t arg3, uint8_t * arg4, size_t arg5) {
   exports_overlay_events_completion_request_t arg6 = (exports_overlay_events_completion_request_t) {
     (uint64_t) (uint64_t) (arg),
@@ -8735,12 +8858,12 @@ void __wasm_export_exports_overlay_events_completion_requested(int64_t arg, int6
   exports_overlay_events_completion_requested(&arg6);
 }
 
-__attribute__((__export_name__("apex:tool/overlay-events@1.5.0#completion-selected")))
+__attribute__((__export_name__("apex:tool/overlay-events@1.6.0#completion-selected")))
 void __wasm_export_exports_overlay_events_completion_selected(int64_t arg, int32_t arg0) {
   exports_overlay_events_completion_selected((uint64_t) (arg), (uint32_t) (arg0));
 }
 
-__attribute__((__export_name__("apex:tool/service-provider@1.5.0#answer")))
+__attribute__((__export_name__("apex:tool/service-provider@1.6.0#answer")))
 uint8_t * __wasm_export_exports_service_provider_answer(uint8_t * arg, size_t arg0, uint8_t * arg1, size_t arg2, int32_t arg3, int64_t arg4, uint8_t * arg5, size_t arg6) {
   exports_service_provider_option_buffer_id_t option;
   switch (arg3) {
@@ -8785,7 +8908,7 @@ uint8_t * __wasm_export_exports_service_provider_answer(uint8_t * arg, size_t ar
   return ptr;
 }
 
-__attribute__((__export_name__("apex:tool/http-responses@1.5.0#received")))
+__attribute__((__export_name__("apex:tool/http-responses@1.6.0#received")))
 void __wasm_export_exports_http_responses_received(int64_t arg, int32_t arg0, int32_t arg1, uint8_t * arg2, size_t arg3, uint8_t * arg4, size_t arg5) {
   exports_http_responses_result_http_response_error_t result;
   switch (arg0) {
@@ -8812,7 +8935,7 @@ void __wasm_export_exports_http_responses_received(int64_t arg, int32_t arg0, in
   exports_http_responses_received((uint64_t) (arg), &arg6);
 }
 
-__attribute__((__export_name__("apex:tool/highlighter@1.5.0#highlight")))
+__attribute__((__export_name__("apex:tool/highlighter@1.6.0#highlight")))
 uint8_t * __wasm_export_exports_highlighter_highlight(uint8_t * arg, size_t arg0, uint8_t * arg1, size_t arg2, int64_t arg3, int64_t arg4) {
   apex_string_t arg5 = (apex_string_t) { (uint8_t*)(arg), (arg0) };
   apex_string_t arg6 = (apex_string_t) { (uint8_t*)(arg1), (arg2) };
@@ -8828,62 +8951,62 @@ uint8_t * __wasm_export_exports_highlighter_highlight(uint8_t * arg, size_t arg0
   return ptr;
 }
 
-__attribute__((__export_name__("apex:tool/session-events@1.5.0#attached")))
+__attribute__((__export_name__("apex:tool/session-events@1.6.0#attached")))
 void __wasm_export_exports_session_events_attached(int64_t arg, uint8_t * arg0, size_t arg1) {
   apex_string_t arg2 = (apex_string_t) { (uint8_t*)(arg0), (arg1) };
   exports_session_events_attached((uint64_t) (arg), &arg2);
 }
 
-__attribute__((__export_name__("apex:tool/session-events@1.5.0#detached")))
+__attribute__((__export_name__("apex:tool/session-events@1.6.0#detached")))
 void __wasm_export_exports_session_events_detached(int64_t arg) {
   exports_session_events_detached((uint64_t) (arg));
 }
 
-__attribute__((__export_name__("apex:tool/session-events@1.5.0#session-renamed")))
+__attribute__((__export_name__("apex:tool/session-events@1.6.0#session-renamed")))
 void __wasm_export_exports_session_events_session_renamed(uint8_t * arg, size_t arg0) {
   apex_string_t arg1 = (apex_string_t) { (uint8_t*)(arg), (arg0) };
   exports_session_events_session_renamed(&arg1);
 }
 
-__attribute__((__export_name__("apex:tool/buffer-events@1.5.0#setting-changed")))
+__attribute__((__export_name__("apex:tool/buffer-events@1.6.0#setting-changed")))
 void __wasm_export_exports_buffer_events_setting_changed(int64_t arg, uint8_t * arg0, size_t arg1) {
   apex_string_t arg2 = (apex_string_t) { (uint8_t*)(arg0), (arg1) };
   exports_buffer_events_setting_changed((uint64_t) (arg), &arg2);
 }
 
-__attribute__((__export_name__("apex:tool/buffer-events@1.5.0#file-restored")))
+__attribute__((__export_name__("apex:tool/buffer-events@1.6.0#file-restored")))
 void __wasm_export_exports_buffer_events_file_restored(int64_t arg) {
   exports_buffer_events_file_restored((uint64_t) (arg));
 }
 
-__attribute__((__export_name__("apex:tool/repository-events@1.5.0#repository-changed")))
+__attribute__((__export_name__("apex:tool/repository-events@1.6.0#repository-changed")))
 void __wasm_export_exports_repository_events_repository_changed(int64_t arg) {
   exports_repository_events_repository_changed((uint64_t) (arg));
 }
 
-__attribute__((__export_name__("apex:tool/viewport-events@1.5.0#viewports-changed")))
+__attribute__((__export_name__("apex:tool/viewport-events@1.6.0#viewports-changed")))
 void __wasm_export_exports_viewport_events_viewports_changed(void) {
   exports_viewport_events_viewports_changed();
 }
 
-__attribute__((__export_name__("apex:tool/diagnostic-events@1.5.0#diagnostics-changed")))
+__attribute__((__export_name__("apex:tool/diagnostic-events@1.6.0#diagnostics-changed")))
 void __wasm_export_exports_diagnostic_events_diagnostics_changed(void) {
   exports_diagnostic_events_diagnostics_changed();
 }
 
-__attribute__((__export_name__("apex:tool/trust-events@1.5.0#trust-decided")))
+__attribute__((__export_name__("apex:tool/trust-events@1.6.0#trust-decided")))
 void __wasm_export_exports_trust_events_trust_decided(uint8_t * arg, size_t arg0, int32_t arg1, int32_t arg2) {
   apex_string_t arg3 = (apex_string_t) { (uint8_t*)(arg), (arg0) };
   exports_trust_events_trust_decided(&arg3, arg1, arg2);
 }
 
-__attribute__((__export_name__("apex:tool/trust-events@1.5.0#access-decided")))
+__attribute__((__export_name__("apex:tool/trust-events@1.6.0#access-decided")))
 void __wasm_export_exports_trust_events_access_decided(int32_t arg, uint8_t * arg0, size_t arg1, int32_t arg2) {
   apex_string_t arg3 = (apex_string_t) { (uint8_t*)(arg0), (arg1) };
   exports_trust_events_access_decided(arg, &arg3, arg2);
 }
 
-__attribute__((__export_name__("apex:tool/input-events@1.5.0#key-read")))
+__attribute__((__export_name__("apex:tool/input-events@1.6.0#key-read")))
 void __wasm_export_exports_input_events_key_read(int64_t arg, int32_t arg0, uint8_t * arg1, size_t arg2) {
   apex_option_string_t option;
   switch (arg0) {
@@ -8900,40 +9023,40 @@ void __wasm_export_exports_input_events_key_read(int64_t arg, int32_t arg0, uint
   exports_input_events_key_read((uint64_t) (arg), option.is_some ? &(option.val) : NULL);
 }
 
-__attribute__((__export_name__("apex:tool/input-events@1.5.0#mode-ended")))
+__attribute__((__export_name__("apex:tool/input-events@1.6.0#mode-ended")))
 void __wasm_export_exports_input_events_mode_ended(uint8_t * arg, size_t arg0, int64_t arg1) {
   apex_string_t arg2 = (apex_string_t) { (uint8_t*)(arg), (arg0) };
   exports_input_events_mode_ended(&arg2, (uint64_t) (arg1));
 }
 
-__attribute__((__export_name__("apex:tool/console-events@1.5.0#message-sent")))
+__attribute__((__export_name__("apex:tool/console-events@1.6.0#message-sent")))
 void __wasm_export_exports_console_events_message_sent(uint8_t * arg, size_t arg0, uint8_t * arg1, size_t arg2) {
   apex_string_t arg3 = (apex_string_t) { (uint8_t*)(arg), (arg0) };
   apex_string_t arg4 = (apex_string_t) { (uint8_t*)(arg1), (arg2) };
   exports_console_events_message_sent(&arg3, &arg4);
 }
 
-__attribute__((__export_name__("apex:tool/question-events@1.5.0#answered")))
+__attribute__((__export_name__("apex:tool/question-events@1.6.0#answered")))
 void __wasm_export_exports_question_events_answered(int64_t arg, int32_t arg0) {
   exports_question_events_answered((uint64_t) (arg), (uint32_t) (arg0));
 }
 
-__attribute__((__export_name__("apex:tool/completion-events@1.5.0#completion-accepted")))
+__attribute__((__export_name__("apex:tool/completion-events@1.6.0#completion-accepted")))
 void __wasm_export_exports_completion_events_completion_accepted(int64_t arg, int32_t arg0) {
   exports_completion_events_completion_accepted((uint64_t) (arg), (uint32_t) (arg0));
 }
 
-__attribute__((__export_name__("apex:tool/hover-events@1.5.0#hover-requested")))
+__attribute__((__export_name__("apex:tool/hover-events@1.6.0#hover-requested")))
 void __wasm_export_exports_hover_events_hover_requested(int64_t arg, int64_t arg0, int64_t arg1, int64_t arg2) {
   exports_hover_events_hover_requested((uint64_t) (arg), (uint64_t) (arg0), (uint64_t) (arg1), (uint64_t) (arg2));
 }
 
-__attribute__((__export_name__("apex:tool/service-events@1.5.0#deferred")))
+__attribute__((__export_name__("apex:tool/service-events@1.6.0#deferred")))
 void __wasm_export_exports_service_events_deferred(int64_t arg) {
   exports_service_events_deferred((uint64_t) (arg));
 }
 
-__attribute__((__export_name__("apex:tool/resource-events@1.5.0#memory-requested")))
+__attribute__((__export_name__("apex:tool/resource-events@1.6.0#memory-requested")))
 void __wasm_export_exports_resource_events_memory_requested(void) {
   exports_resource_events_memory_requested();
 }

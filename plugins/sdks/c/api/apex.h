@@ -153,7 +153,7 @@ typedef struct types_edited_t {
   types_list_splice_t   splices;
   // Edits with the same group form one Undo step. 0 if the edit is not part of a group.
   uint64_t   group;
-  // Whether Undo or Redo made this edit.
+  // Whether Undo or Redo made this edit. `session.cause-of` tells all causes apart.
   bool   undo;
   // Whether the edit came from an accepted proposal, including one made by this tool.
   bool   by_proposal;
@@ -333,6 +333,22 @@ typedef types_error_t session_error_t;
 
 typedef types_attachment_id_t session_attachment_id_t;
 
+typedef types_version_t session_version_t;
+
+// The reason why a buffer's text has changed.
+typedef uint8_t session_edit_cause_t;
+
+// A user has typed, erased or pasted, or has run a built-in command in a UI.
+#define SESSION_EDIT_CAUSE_TYPING 0
+// Undo has taken a step back.
+#define SESSION_EDIT_CAUSE_UNDO 1
+// Redo has repeated one.
+#define SESSION_EDIT_CAUSE_REDO 2
+// A tool, an agent or a script has made the edit, or it is a program's output.
+#define SESSION_EDIT_CAUSE_TOOL 3
+// The text comes from the file or its history, as in a reload.
+#define SESSION_EDIT_CAUSE_LOAD 4
+
 typedef struct {
   session_buffer_info_t *ptr;
   size_t len;
@@ -412,6 +428,14 @@ typedef struct {
     session_error_t err;
   } val;
 } session_result_void_error_t;
+
+typedef struct {
+  bool is_err;
+  union {
+    session_edit_cause_t ok;
+    session_error_t err;
+  } val;
+} session_result_edit_cause_error_t;
 
 typedef types_buffer_id_t positions_buffer_id_t;
 
@@ -924,6 +948,31 @@ typedef struct decorations_decoration_t {
   apex_string_t   text;
 } decorations_decoration_t;
 
+// The place where a button is offered.
+typedef uint8_t decorations_button_place_t;
+
+// In a row above the line where its span starts, beside the line's other buttons.
+#define DECORATIONS_BUTTON_PLACE_ABOVE 0
+// After that line.
+#define DECORATIONS_BUTTON_PLACE_LINE_END 1
+// Not in the text, but in the list of quick fixes, while the cursor is in a line of its span.
+#define DECORATIONS_BUTTON_PLACE_QUICK_FIX 2
+
+// A label that the user can click, or choose from a list.
+typedef struct decorations_button_t {
+  // The text that it acts on. The button is removed when the first character of that is deleted
+  // or replaced, and a quick fix when any of it changes.
+  decorations_span_t   at;
+  // Its place.
+  decorations_button_place_t   place;
+  // One line of 1 to 256 bytes.
+  apex_string_t   label;
+  // A command line of up to 2,048 bytes. It runs only if its first word is one of this tool's
+  // commands. The command's `at` is the button's, moved to the command's `version`, and the
+  // selection does not move.
+  apex_string_t   command;
+} decorations_button_t;
+
 typedef struct {
   bool is_some;
   decorations_span_t val;
@@ -940,6 +989,11 @@ typedef struct {
     decorations_error_t err;
   } val;
 } decorations_result_void_error_t;
+
+typedef struct {
+  decorations_button_t *ptr;
+  size_t len;
+} decorations_list_button_t;
 
 typedef types_attachment_id_t drawing_attachment_id_t;
 
@@ -2680,7 +2734,7 @@ typedef types_buffer_id_t exports_hover_events_buffer_id_t;
 
 typedef types_version_t exports_hover_events_version_t;
 
-// Imported Functions from `apex:tool/session@1.5.0`
+// Imported Functions from `apex:tool/session@1.6.0`
 // Returns this tool's id in the session. Edits made for its proposals have this id as their
 // author.
 extern session_attachment_id_t session_me(void);
@@ -2725,8 +2779,11 @@ extern void session_features(apex_list_string_t *ret);
 // Returns whether this call delivers a part of a batch, and another part follows. Put off work
 // that needs all of a batch's events until this is false.
 extern bool session_batch_continues(void);
+// Returns the cause of an `edited` event, given its `buffer` and `after`. Call it while
+// `follower.apply` handles that event. For any other edit it fails with not found (3).
+extern bool session_cause_of(session_buffer_id_t buffer, session_version_t after, session_edit_cause_t *ret, session_error_t *err);
 
-// Imported Functions from `apex:tool/positions@1.5.0`
+// Imported Functions from `apex:tool/positions@1.6.0`
 // Returns the line and column of a position. `unit` is the unit of the column: 0 code points, 1
 // UTF-8 bytes, or 2 UTF-16 code units (as language servers use). Any other value fails with
 // unsupported (7).
@@ -2735,7 +2792,7 @@ extern bool positions_to_line_column(positions_buffer_id_t id, uint64_t q, uint3
 // does not exist. A column inside a code point is rounded down to the start of that code point.
 extern bool positions_from_line_column(positions_buffer_id_t id, positions_line_column_t *at, uint32_t unit, uint64_t *ret, positions_error_t *err);
 
-// Imported Functions from `apex:tool/proposals@1.5.0`
+// Imported Functions from `apex:tool/proposals@1.6.0`
 // Submits a proposal and returns immediately. The result is passed to `outcomes.decided`. Edits
 // and layers are applied atomically, as one Undo step. `put`, `open` and the other actions start
 // after the edits have been applied; see `outcomes.decided`. If the current call into the tool
@@ -2747,8 +2804,15 @@ extern bool proposals_propose(proposals_list_change_t *changes, proposals_propos
 // Proposes to open `/path` or `/path:address`, with the cursor at the start of the address. An
 // `open` change would select it. Requires `file.open`.
 extern bool proposals_jump(apex_string_t *place, proposals_jump_options_t options, proposals_proposal_id_t *ret, proposals_error_t *err);
+// Proposes an edit as a part of the Undo step of the edit that has prompted it. `group` is that
+// of the `edited` event, in the same buffer. Undo and Redo then step over both, and further
+// typing continues the step. If the user has begun another step meanwhile, the edit joins that.
+// 
+// React to the cause `typing` of `session.cause-of`. The outcome is conflict (8) if the step has
+// been undone. Fails like `propose`, and with out of range (4) for group 0.
+extern bool proposals_react(uint64_t group, proposals_edit_t *reaction, proposals_proposal_id_t *ret, proposals_error_t *err);
 
-// Imported Functions from `apex:tool/desk@1.5.0`
+// Imported Functions from `apex:tool/desk@1.6.0`
 // Writes a line to the tool's log, which `apex tool log NAME` prints. `level` is 0 trace, 1
 // debug, 2 info, 3 warning or 4 error. Long lines are truncated, and some lines are dropped if
 // the tool logs too fast.
@@ -2779,13 +2843,13 @@ extern bool desk_take_commands(desk_window_id_t window, apex_string_t *port, des
 // Reports the result of a command for which `commands.run` returned false.
 extern void desk_done(desk_call_id_t call, desk_result_void_error_t *outcome);
 
-// Imported Functions from `apex:tool/project@1.5.0`
+// Imported Functions from `apex:tool/project@1.6.0`
 // Returns a buffer's settings, sorted by key. Ignore unknown keys. Any of these may be absent:
 // 
 // - `language`: a lower-case name such as "rust", from the file name, its `#!` line or a setting.
 // - `language.KEY`: a property of that language, such as `comment` or `formatter`.
 // - `indent.style` and `indent.size`: "tab" or "space", and the columns of one level.
-// - `inlay-hints` and `highlight-symbol`: "on" or "off".
+// - `inlay-hints`, `code-lenses` and `highlight-symbol`: "on" or "off".
 // - `eol`: "crlf" if new lines end in CRLF.
 // - `encoding`: the file's encoding if it is not UTF-8, such as "UTF-16LE".
 // - `project.root`: the project root.
@@ -2821,7 +2885,7 @@ extern bool project_require_trust(project_buffer_id_t buffer, apex_string_t *pro
 // nothing. It asks for trust only if the program is installed.
 extern bool project_check_program(apex_list_string_t *argv, apex_string_t *directory, project_error_t *err);
 
-// Imported Functions from `apex:tool/config@1.5.0`
+// Imported Functions from `apex:tool/config@1.6.0`
 // Reads the file. Needs no permission. Fails with failed (11) if the file is unreadable or
 // larger than 1 MiB.
 extern bool config_read(config_user_file_t *ret, config_error_t *err);
@@ -2831,7 +2895,7 @@ extern bool config_read_json(apex_string_t *ret, config_error_t *err);
 // (11), and names the line, if it is not valid TOML.
 extern bool config_read_values(config_list_toml_value_t *ret, config_error_t *err);
 
-// Imported Functions from `apex:tool/files@1.5.0`
+// Imported Functions from `apex:tool/files@1.6.0`
 // Returns the root of the project that contains a file or directory. Fails with not found (3)
 // for the home directory and its ancestors, which are not projects.
 extern bool files_root(apex_string_t *path, apex_string_t *ret, files_error_t *err);
@@ -2886,7 +2950,7 @@ extern bool files_delete(apex_string_t *path, files_request_id_t *ret, files_err
 // and which the user can finish after a crash.
 extern bool files_edit_lines(apex_string_t *path, files_list_line_edit_t *edits, files_request_id_t *ret, files_error_t *err);
 
-// Imported Functions from `apex:tool/editor@1.5.0`
+// Imported Functions from `apex:tool/editor@1.6.0`
 // Returns whether a client, such as `executed.asked-by`, is a UI rather than a script or a tool.
 extern bool editor_is_ui(editor_attachment_id_t client);
 // Adds to the output of an unfinished command, up to 2 MiB in total. A script receives the output
@@ -2926,7 +2990,7 @@ extern bool editor_hook_put(uint32_t order, uint32_t deadline_ms, editor_error_t
 // Lets a Put continue once the tool's earlier proposals are decided.
 extern void editor_continue_put(uint64_t put);
 
-// Imported Functions from `apex:tool/decorations@1.5.0`
+// Imported Functions from `apex:tool/decorations@1.6.0`
 // Replaces the items of one of this tool's layers that start in `within`, or the whole layer if
 // `within` is none. Styles that cross an end of `within` are cut there; other new items that
 // start outside it are ignored. Items need not be sorted.
@@ -2944,14 +3008,17 @@ extern void editor_continue_put(uint64_t put);
 // are bold, dim, italic, underline, undercurl, reverse and strike. A malformed literal fails
 // with out of range (4). Literals count only towards the limit of 256 styles in one call.
 extern bool decorations_set(decorations_buffer_id_t buffer, decorations_version_t base, apex_string_t *layer, decorations_span_t *maybe_within, apex_list_string_t *styles, decorations_list_decoration_t *items, decorations_error_t *err);
+// Replaces one of this tool's layers with buttons. `base` and the errors are those of `set`.
+// Buttons with the same span keep their order.
+extern bool decorations_set_buttons(decorations_buffer_id_t buffer, decorations_version_t base, apex_string_t *layer, decorations_list_button_t *buttons, decorations_error_t *err);
 // Removes one of this tool's layers from a buffer, if it exists.
 extern bool decorations_clear(decorations_buffer_id_t buffer, apex_string_t *layer, decorations_error_t *err);
 
-// Imported Functions from `apex:tool/drawing@1.5.0`
+// Imported Functions from `apex:tool/drawing@1.6.0`
 // Like `decorations.set`, with options. `decorations.clear` removes the layer.
 extern bool drawing_set(drawing_buffer_id_t buffer, drawing_version_t base, apex_string_t *layer, drawing_options_t *options, apex_list_string_t *styles, drawing_list_decoration_t *items, drawing_error_t *err);
 
-// Imported Functions from `apex:tool/viewports@1.5.0`
+// Imported Functions from `apex:tool/viewports@1.6.0`
 // Returns the viewports on buffers that the tool may follow, at most 256 for each UI.
 // 
 // The first call also subscribes the instance: from then on `viewport-events.viewports-changed`
@@ -2960,7 +3027,7 @@ extern bool drawing_set(drawing_buffer_id_t buffer, drawing_version_t base, apex
 // the text causes no event.
 extern void viewports_visible(viewports_list_viewport_t *ret);
 
-// Imported Functions from `apex:tool/overlays@1.5.0`
+// Imported Functions from `apex:tool/overlays@1.6.0`
 // Names the commands that open a prompt or picker when run without arguments. Keys typed after
 // such a command go to its overlay, however long that takes to open, and are discarded if the
 // command finishes without one. Call it in `lifecycle.start`, with at most 64 names.
@@ -2993,7 +3060,7 @@ extern bool overlays_complete(uint64_t request, overlays_list_completion_t *item
 // unless the item had extra changes of its own.
 extern bool overlays_resolve_completion(uint64_t request, uint32_t index, apex_string_t *documentation, overlays_version_t base, overlays_list_splice_t *extra, overlays_error_t *err);
 
-// Imported Functions from `apex:tool/keymaps@1.5.0`
+// Imported Functions from `apex:tool/keymaps@1.6.0`
 // Replaces the keymap of a scope. An empty list removes it. A tool can have 128 keymaps, with
 // 256 bindings each and 4096 in all.
 // 
@@ -3005,7 +3072,7 @@ extern bool keymaps_bind(keymaps_scope_t *scope, keymaps_list_binding_t *binding
 // command.
 extern bool keymaps_enter_mode(keymaps_call_id_t call, apex_string_t *mode, keymaps_error_t *err);
 
-// Imported Functions from `apex:tool/panels@1.5.0`
+// Imported Functions from `apex:tool/panels@1.6.0`
 // Opens a panel unless it is open, and replaces its rows. `current` makes the row with that id
 // the current one, if there is such a row. With `focus`, an unfinished command, the panel takes
 // the keyboard. Fails with out of range (4) if two rows have the same id, and with refused (10)
@@ -3034,7 +3101,7 @@ extern void panels_selected_rows(panels_call_id_t call, apex_list_string_t *ret)
 // a file, the user chooses among their commands.
 extern bool panels_on_gutter_click(apex_string_t *command, panels_error_t *err);
 
-// Imported Functions from `apex:tool/storage@1.5.0`
+// Imported Functions from `apex:tool/storage@1.6.0`
 // Returns a key's value, or none if it has none.
 extern bool storage_load(apex_string_t *maybe_project, apex_string_t *key, apex_option_list_u8_t *ret, storage_error_t *err);
 // Sets a key's value, or removes it. Fails with limit (6) beyond the tool's quota.
@@ -3042,7 +3109,7 @@ extern bool storage_store(apex_string_t *maybe_project, apex_string_t *key, apex
 // Returns the keys that start with a prefix, in order.
 extern bool storage_keys(apex_string_t *maybe_project, apex_string_t *prefix, apex_list_string_t *ret, storage_error_t *err);
 
-// Imported Functions from `apex:tool/repository@1.5.0`
+// Imported Functions from `apex:tool/repository@1.6.0`
 // Requests one event for the next change to what git knows about a buffer's file: the index,
 // the current commit or branch, the attributes or the configuration, or which repository the file
 // is in. Linked work trees and submodules are covered. Changes to the file itself are not. A
@@ -3062,14 +3129,14 @@ extern bool repository_watch(repository_buffer_id_t buffer, repository_error_t *
 // Ends a buffer's watch, if it has one.
 extern void repository_unwatch(repository_buffer_id_t buffer);
 
-// Imported Functions from `apex:tool/timers@1.5.0`
+// Imported Functions from `apex:tool/timers@1.6.0`
 // Calls `alarms.fired` with this tag once, after at least `after-ms` milliseconds. A pending
 // timer with the same tag is replaced.
 extern bool timers_set(uint64_t after_ms, uint64_t tag, timers_error_t *err);
 // Cancels a timer. Does nothing if no timer has this tag.
 extern void timers_cancel(uint64_t tag);
 
-// Imported Functions from `apex:tool/process@1.5.0`
+// Imported Functions from `apex:tool/process@1.6.0`
 // Starts a program without a shell, and returns the process id used by the other functions and
 // by `children`. The program starts after the current call into the tool returns, so a call that
 // traps starts nothing. The program and its children are killed when the tool stops.
@@ -3089,7 +3156,7 @@ extern void process_close_stdin(uint64_t id);
 // Kills the process and its children. `children.exited` is called afterwards.
 extern void process_kill(uint64_t id);
 
-// Imported Functions from `apex:tool/programs@1.5.0`
+// Imported Functions from `apex:tool/programs@1.6.0`
 // Like `project.check-program`, but returns false instead of an error if the program is not
 // installed. Not found (3) thus means that the directory does not exist.
 extern bool programs_is_installed(apex_list_string_t *argv, apex_string_t *directory, bool *ret, programs_error_t *err);
@@ -3103,7 +3170,7 @@ extern bool programs_contain(uint64_t process, programs_error_t *err);
 // permission, and does not itself allow running anything.
 extern bool programs_apex_command(programs_client_t *ret, programs_error_t *err);
 
-// Imported Functions from `apex:tool/permissions@1.5.0`
+// Imported Functions from `apex:tool/permissions@1.6.0`
 // Returns whether a capability, such as "file.put", is granted for a subject now. The subject is
 // matched against the scopes in the manifest: "buffer:NAME" for a buffer, a path for "file.open",
 // and empty for "notify". For "process.run", use `project.check-program` instead.
@@ -3111,7 +3178,7 @@ extern bool programs_apex_command(programs_client_t *ret, programs_error_t *err)
 // The user can change the answer while the tool runs, and no event reports that.
 extern bool permissions_is_granted(apex_string_t *capability, apex_string_t *subject);
 
-// Imported Functions from `apex:tool/terminal@1.5.0`
+// Imported Functions from `apex:tool/terminal@1.6.0`
 // Returns at most the last `lines` lines of a terminal, including scrollback. Each ends with a
 // line feed. Requires the `shard.follow` permission with a scope that matches the terminal's
 // name, such as "term:*".
@@ -3137,7 +3204,7 @@ extern bool terminal_started(uint64_t process, terminal_opened_terminal_t *ret);
 // while the user is in the terminal.
 extern bool terminal_close(terminal_term_id_t id, uint64_t *ret, terminal_error_t *err);
 
-// Imported Functions from `apex:tool/selections@1.5.0`
+// Imported Functions from `apex:tool/selections@1.6.0`
 // Returns the selections as they were when the command was run, or only the primary one if a
 // script ran it. Requires `shard.follow`.
 extern bool selections_current(selections_call_id_t call, selections_selection_list_t *ret, selections_error_t *err);
@@ -3151,7 +3218,7 @@ extern bool selections_select(selections_call_id_t call, selections_version_t ba
 // Undo step.
 extern bool selections_run_action(selections_call_id_t call, apex_string_t *action, selections_error_t *err);
 
-// Imported Functions from `apex:tool/services@1.5.0`
+// Imported Functions from `apex:tool/services@1.6.0`
 // Offers a service until the instance ends. Calls arrive in `service-provider.answer`. A name has
 // up to 64 letters, digits, `-` and `_`, and a tool can have 64 services.
 extern bool services_provide(apex_string_t *name, services_error_t *err);
@@ -3176,7 +3243,7 @@ extern bool services_defer(uint64_t *ret, services_error_t *err);
 // Answers a deferred call. Fails with not found (3) if the caller no longer waits.
 extern bool services_reply(uint64_t id, services_result_string_error_t *answer, services_error_t *err);
 
-// Imported Functions from `apex:tool/directories@1.5.0`
+// Imported Functions from `apex:tool/directories@1.6.0`
 // Returns the entries of a directory.
 extern bool directories_read_directory(apex_string_t *path, directories_listing_t *ret, directories_error_t *err);
 // Watches a set of up to 1,024 directories until `files.cancel`. `responses.changed` receives
@@ -3196,7 +3263,7 @@ extern bool directories_trash(apex_string_t *path, directories_request_id_t *ret
 // `new-path` exists, or if one of the files is private or has unsaved changes.
 extern bool directories_copy(apex_string_t *path, apex_string_t *new_path, directories_request_id_t *ret, directories_error_t *err);
 
-// Imported Functions from `apex:tool/http@1.5.0`
+// Imported Functions from `apex:tool/http@1.6.0`
 // Starts a request, whose result arrives in `http-responses.received`. Requires `net.connect` for
 // the URL's host and port. `files.cancel` stops it. A tool can have 16 at once.
 // 
@@ -3204,7 +3271,7 @@ extern bool directories_copy(apex_string_t *path, apex_string_t *new_path, direc
 // connection that fails or breaks with failed (11). Any status code counts as success.
 extern bool http_fetch(http_http_request_t *request, http_request_id_t *ret, http_error_t *err);
 
-// Imported Functions from `apex:tool/highlighting@1.5.0`
+// Imported Functions from `apex:tool/highlighting@1.6.0`
 // Has the code in a popup coloured. Call it right after `overlays.show-popup`. There can be up
 // to 32 blocks, in order and without overlaps.
 extern bool highlighting_mark_popup(uint64_t popup, highlighting_list_code_block_t *code, highlighting_error_t *err);
@@ -3220,7 +3287,7 @@ extern bool highlighting_provide_highlighting(highlighting_error_t *err);
 // a buffer, which requires `shard.follow`, the settings of that buffer's project count too.
 extern bool highlighting_find_language(apex_string_t *name, highlighting_buffer_id_t *maybe_buffer, apex_list_tuple2_string_string_t *ret, highlighting_error_t *err);
 
-// Imported Functions from `apex:tool/comparisons@1.5.0`
+// Imported Functions from `apex:tool/comparisons@1.6.0`
 // Returns the changes that the view shows for two texts of up to 16 MiB each, in order.
 extern bool comparisons_changes(apex_string_t *before, apex_string_t *after, comparisons_list_change_t *ret, comparisons_error_t *err);
 // Opens a comparison in the UI that ran the unfinished command `call`, in place of one with the
@@ -3239,7 +3306,7 @@ extern bool comparisons_place_of(comparisons_call_id_t call, comparisons_place_t
 // line stops that.
 extern bool comparisons_follow_rows(apex_string_t *panel, apex_string_t *command, comparisons_error_t *err);
 
-// Imported Functions from `apex:tool/history@1.5.0`
+// Imported Functions from `apex:tool/history@1.6.0`
 // Stores the file as it is on disk, and its buffer if that has unsaved changes. Finishes once
 // they would survive a power loss, or with not found (3) if there is neither. `reason` has up to
 // 64 bytes, such as "before discard". Requires `history.write`.
@@ -3274,14 +3341,14 @@ extern bool history_changed_texts(history_interval_t *during, apex_string_t *pat
 // the file.
 extern bool history_revert(history_interval_t *during, apex_string_t *path, bool force, history_request_id_t *ret, history_error_t *err);
 
-// Imported Functions from `apex:tool/status@1.5.0`
+// Imported Functions from `apex:tool/status@1.6.0`
 // Shows a text while the user works in an absolute directory or below it. Of one tool's segments
 // only that with the nearest directory is shown, cut to 48 characters. A click runs `command`,
-// which is empty or one of the tool's command lines. Empty text removes the segment, and so does
-// the end of the instance. Requires `notify`. A tool can have 64.
+// which is empty or one of the tool's command lines, and so does the list of buttons. Empty text
+// removes the segment, and so does the end of the instance. Requires `notify`. A tool can have 64.
 extern bool status_set_segment(apex_string_t *directory, apex_string_t *text, apex_string_t *command, status_error_t *err);
 
-// Imported Functions from `apex:tool/prompts@1.5.0`
+// Imported Functions from `apex:tool/prompts@1.6.0`
 // Like `overlays.prompt`, but the answer is not displayed, and stays out of macros, registers
 // and the history of prompts.
 extern bool prompts_ask_secret(prompts_call_id_t call, apex_string_t *title, prompts_overlay_id_t *ret, prompts_error_t *err);
@@ -3294,7 +3361,7 @@ extern bool prompts_ask_secret(prompts_call_id_t call, apex_string_t *title, pro
 // the program SIGTERM first, and its descendants outlive an exit of its own.
 extern bool prompts_authenticate(uint64_t process, prompts_call_id_t call, prompts_error_t *err);
 
-// Imported Functions from `apex:tool/streams@1.5.0`
+// Imported Functions from `apex:tool/streams@1.6.0`
 // Like `http.fetch`, for a body of any length. `deadline-ms` limits the wait for the head and
 // for each piece, including the time for which the stream is paused.
 extern bool streams_fetch(streams_http_request_t *request, uint64_t *ret, streams_error_t *err);
@@ -3311,7 +3378,7 @@ extern bool streams_connect(uint64_t process, uint32_t port, uint32_t deadline_m
 // pieces that apex has already read still arrive, as does the last output before an exit.
 extern bool streams_pause(uint64_t id, bool paused, streams_error_t *err);
 
-// Imported Functions from `apex:tool/secrets@1.5.0`
+// Imported Functions from `apex:tool/secrets@1.6.0`
 // Returns a secret, or none if there is none of this name.
 extern bool secrets_load(apex_string_t *name, apex_option_string_t *ret, secrets_error_t *err);
 // Sets a secret, or removes it. `prompts.ask-secret` gets one from the user.
@@ -3319,7 +3386,7 @@ extern bool secrets_store(apex_string_t *name, apex_string_t *maybe_value, secre
 // Returns the names of the secrets, in order.
 extern bool secrets_names(apex_list_string_t *ret, secrets_error_t *err);
 
-// Imported Functions from `apex:tool/diagnostics@1.5.0`
+// Imported Functions from `apex:tool/diagnostics@1.6.0`
 // Requests the diagnostics of a buffer, or of all that the permission `diagnostics.read` covers.
 // A tool can have 16 such requests at once.
 // 
@@ -3329,14 +3396,14 @@ extern bool diagnostics_read(diagnostics_buffer_id_t *maybe_buffer, diagnostics_
 // Requires `diagnostics.read`.
 extern bool diagnostics_watch(diagnostics_error_t *err);
 
-// Imported Functions from `apex:tool/machine@1.5.0`
+// Imported Functions from `apex:tool/machine@1.6.0`
 // Returns an environment variable, or none if it is not set. Requires `env` for its name.
 extern bool machine_variable(apex_string_t *name, apex_option_string_t *ret, machine_error_t *err);
 // Returns how many seconds local time is ahead of UTC, at a number of minutes since 1970. In a
 // replay it is 0.
 extern int32_t machine_utc_offset(int32_t minutes);
 
-// Imported Functions from `apex:tool/consoles@1.5.0`
+// Imported Functions from `apex:tool/consoles@1.6.0`
 // Creates a console, or shows it again. With `focus`, an unfinished command, its field takes the
 // keyboard. Fails with refused (10) if any other window has the name.
 extern bool consoles_show(consoles_console_t *options, consoles_call_id_t *maybe_focus, consoles_error_t *err);
@@ -3354,7 +3421,7 @@ extern bool consoles_close(apex_string_t *name, consoles_error_t *err);
 // Returns whether the tool has this console, even a hidden one. The user can delete it.
 extern bool consoles_exists(apex_string_t *name);
 
-// Imported Functions from `apex:tool/questions@1.5.0`
+// Imported Functions from `apex:tool/questions@1.6.0`
 // Asks a question, and returns its id. Requires `notify`. A tool can have 16 open questions.
 extern bool questions_ask(questions_question_t *question, uint64_t *ret, questions_error_t *err);
 // Withdraws one of this tool's questions, if it is open. No event follows.
@@ -3364,7 +3431,7 @@ extern void questions_withdraw(uint64_t id);
 // choice, or with `cancelled`. Keys that were typed ahead cannot answer. apex adds "Cancel".
 extern bool questions_offer(questions_call_id_t call, questions_question_t *question, questions_overlay_id_t *ret, questions_error_t *err);
 
-// Imported Functions from `apex:tool/input@1.5.0`
+// Imported Functions from `apex:tool/input@1.6.0`
 // Replaces the keymap of a context. It applies in the buffers that `keys.bind` and
 // `shard.follow` cover. The rules, limits and errors are those of `keymaps.bind`.
 // 
@@ -3395,7 +3462,7 @@ extern bool input_release_keys(input_call_id_t call, input_error_t *err);
 // the character at the later of the two. 1 includes it, and 2 takes the whole lines.
 extern bool input_move_to(input_call_id_t call, input_version_t base, input_span_t *target, uint32_t reach, input_error_t *err);
 
-// Imported Functions from `apex:tool/timeline@1.5.0`
+// Imported Functions from `apex:tool/timeline@1.6.0`
 // Takes the first snapshot, and finishes once that would survive a power loss.
 // `answers.snapshot` returns the result. Its skipped files cannot be had back: some of the
 // plan's paths, or with a mark any files that are not ignored. The tool's `files` requests
@@ -3421,7 +3488,7 @@ extern bool timeline_note(apex_string_t *directory, uint64_t id, timeline_reques
 // all the files.
 extern bool timeline_take_back(timeline_reversal_t *reversal, timeline_request_id_t *ret, timeline_error_t *err);
 
-// Imported Functions from `apex:tool/resources@1.5.0`
+// Imported Functions from `apex:tool/resources@1.6.0`
 // Stops or resumes the `edited` and `selected` events of a buffer, from the next call on.
 // 
 // Skipped events are never delivered, so read the text again after resuming.
@@ -3434,7 +3501,7 @@ extern void resources_skip_edits(resources_buffer_id_t buffer, bool is_skipped);
 // allocate its free memory, pass that here and free it again, as the Rust SDK does.
 extern void resources_release_memory(apex_list_u8_t *block);
 
-// Imported Functions from `apex:tool/answers@1.5.0`
+// Imported Functions from `apex:tool/answers@1.6.0`
 // The result of `diagnostics.read`, ordered by name and position.
 extern bool answers_diagnostics(answers_request_id_t request, answers_list_diagnostic_t *ret, answers_error_t *err);
 // The result of `history.versions`.
@@ -3452,7 +3519,7 @@ extern bool answers_operations(answers_request_id_t request, answers_list_operat
 // The result of `timeline.take-back`. It is none after a trial, or if nothing was to be done.
 extern bool answers_taken_back(answers_request_id_t request, answers_option_operation_t *ret, answers_error_t *err);
 
-// Imported Functions from `apex:tool/hovers@1.5.0`
+// Imported Functions from `apex:tool/hovers@1.6.0`
 // Subscribes to `hover-events` for the files that the tool may follow.
 extern bool hovers_provide(hovers_error_t *err);
 // Answers a request, during its event or later. A tool with nothing to say does not answer.
@@ -3463,46 +3530,46 @@ extern bool hovers_provide(hovers_error_t *err);
 // each UI can be answered; older ones fail with stale (5).
 extern bool hovers_answer(uint64_t request, hovers_span_t *at, apex_string_t *text, hovers_list_code_block_t *code, hovers_error_t *err);
 
-// Exported Functions from `apex:tool/lifecycle@1.5.0`
+// Exported Functions from `apex:tool/lifecycle@1.6.0`
 bool exports_lifecycle_start(apex_list_tuple2_string_string_t *settings, exports_lifecycle_interest_t *ret, exports_lifecycle_error_t *err);
 void exports_lifecycle_stop(void);
 
-// Exported Functions from `apex:tool/follower@1.5.0`
+// Exported Functions from `apex:tool/follower@1.6.0`
 bool exports_follower_apply(exports_follower_list_entry_t *batch, exports_follower_error_t *err);
 
-// Exported Functions from `apex:tool/outcomes@1.5.0`
+// Exported Functions from `apex:tool/outcomes@1.6.0`
 void exports_outcomes_decided(exports_outcomes_proposal_id_t id, exports_outcomes_result_list_landed_error_t *outcome);
 
-// Exported Functions from `apex:tool/commands@1.5.0`
+// Exported Functions from `apex:tool/commands@1.6.0`
 void exports_commands_list_commands(exports_commands_list_command_t *ret);
 bool exports_commands_run(apex_string_t *name, exports_commands_executed_t *call, bool *ret, exports_commands_error_t *err);
 
-// Exported Functions from `apex:tool/plumber@1.5.0`
+// Exported Functions from `apex:tool/plumber@1.6.0`
 bool exports_plumber_plumb(apex_string_t *port, exports_plumber_executed_t *message, bool *ret, exports_plumber_error_t *err);
 
-// Exported Functions from `apex:tool/alarms@1.5.0`
+// Exported Functions from `apex:tool/alarms@1.6.0`
 void exports_alarms_fired(uint64_t tag);
 
-// Exported Functions from `apex:tool/children@1.5.0`
+// Exported Functions from `apex:tool/children@1.6.0`
 void exports_children_output(uint64_t process, uint32_t channel, apex_list_u8_t *bytes);
 void exports_children_writable(uint64_t process);
 void exports_children_exited(uint64_t process, int32_t code, int32_t signal);
 
-// Exported Functions from `apex:tool/transfer@1.5.0`
+// Exported Functions from `apex:tool/transfer@1.6.0`
 void exports_transfer_suspend(apex_list_u8_t *ret);
 void exports_transfer_resume(apex_list_u8_t *state);
 
-// Exported Functions from `apex:tool/responses@1.5.0`
+// Exported Functions from `apex:tool/responses@1.6.0`
 void exports_responses_listed(uint64_t request, apex_list_string_t *paths);
 void exports_responses_matched(uint64_t request, exports_responses_list_line_match_t *matches);
 void exports_responses_changed(uint64_t request, exports_responses_list_file_change_t *changes);
 void exports_responses_finished(uint64_t request, exports_responses_result_response_error_t *outcome);
 void exports_responses_lease_ended(exports_responses_buffer_id_t buffer);
 
-// Exported Functions from `apex:tool/save-hook@1.5.0`
+// Exported Functions from `apex:tool/save-hook@1.6.0`
 bool exports_save_hook_before_put(uint64_t put, exports_save_hook_buffer_id_t buffer);
 
-// Exported Functions from `apex:tool/overlay-events@1.5.0`
+// Exported Functions from `apex:tool/overlay-events@1.6.0`
 void exports_overlay_events_query_changed(uint64_t id, uint64_t generation, apex_string_t *query);
 void exports_overlay_events_picked(uint64_t id, exports_overlay_events_choice_t *chosen);
 void exports_overlay_events_submitted(uint64_t id, apex_string_t *text);
@@ -3510,57 +3577,57 @@ void exports_overlay_events_cancelled(uint64_t id);
 void exports_overlay_events_completion_requested(exports_overlay_events_completion_request_t *request);
 void exports_overlay_events_completion_selected(uint64_t request, uint32_t index);
 
-// Exported Functions from `apex:tool/service-provider@1.5.0`
+// Exported Functions from `apex:tool/service-provider@1.6.0`
 bool exports_service_provider_answer(exports_service_provider_service_call_t *call, apex_string_t *ret, exports_service_provider_error_t *err);
 
-// Exported Functions from `apex:tool/http-responses@1.5.0`
+// Exported Functions from `apex:tool/http-responses@1.6.0`
 void exports_http_responses_received(uint64_t request, exports_http_responses_result_http_response_error_t *outcome);
 
-// Exported Functions from `apex:tool/highlighter@1.5.0`
+// Exported Functions from `apex:tool/highlighter@1.6.0`
 void exports_highlighter_highlight(apex_string_t *language, apex_string_t *text, exports_highlighter_span_t *within, exports_highlighter_list_styled_span_t *ret);
 
-// Exported Functions from `apex:tool/session-events@1.5.0`
+// Exported Functions from `apex:tool/session-events@1.6.0`
 void exports_session_events_attached(exports_session_events_attachment_id_t client, apex_string_t *name);
 void exports_session_events_detached(exports_session_events_attachment_id_t client);
 void exports_session_events_session_renamed(apex_string_t *label);
 
-// Exported Functions from `apex:tool/buffer-events@1.5.0`
+// Exported Functions from `apex:tool/buffer-events@1.6.0`
 void exports_buffer_events_setting_changed(exports_buffer_events_buffer_id_t buffer, apex_string_t *key);
 void exports_buffer_events_file_restored(exports_buffer_events_buffer_id_t buffer);
 
-// Exported Functions from `apex:tool/repository-events@1.5.0`
+// Exported Functions from `apex:tool/repository-events@1.6.0`
 void exports_repository_events_repository_changed(exports_repository_events_buffer_id_t buffer);
 
-// Exported Functions from `apex:tool/viewport-events@1.5.0`
+// Exported Functions from `apex:tool/viewport-events@1.6.0`
 void exports_viewport_events_viewports_changed(void);
 
-// Exported Functions from `apex:tool/diagnostic-events@1.5.0`
+// Exported Functions from `apex:tool/diagnostic-events@1.6.0`
 void exports_diagnostic_events_diagnostics_changed(void);
 
-// Exported Functions from `apex:tool/trust-events@1.5.0`
+// Exported Functions from `apex:tool/trust-events@1.6.0`
 void exports_trust_events_trust_decided(apex_string_t *root, exports_trust_events_trust_scope_t scope, bool trusted);
 void exports_trust_events_access_decided(exports_trust_events_access_kind_t kind, apex_string_t *target, bool allowed);
 
-// Exported Functions from `apex:tool/input-events@1.5.0`
+// Exported Functions from `apex:tool/input-events@1.6.0`
 void exports_input_events_key_read(exports_input_events_call_id_t call, apex_string_t *maybe_key);
 void exports_input_events_mode_ended(apex_string_t *mode, exports_input_events_attachment_id_t ui);
 
-// Exported Functions from `apex:tool/console-events@1.5.0`
+// Exported Functions from `apex:tool/console-events@1.6.0`
 void exports_console_events_message_sent(apex_string_t *name, apex_string_t *text);
 
-// Exported Functions from `apex:tool/question-events@1.5.0`
+// Exported Functions from `apex:tool/question-events@1.6.0`
 void exports_question_events_answered(uint64_t question, uint32_t choice);
 
-// Exported Functions from `apex:tool/completion-events@1.5.0`
+// Exported Functions from `apex:tool/completion-events@1.6.0`
 void exports_completion_events_completion_accepted(uint64_t request, uint32_t index);
 
-// Exported Functions from `apex:tool/hover-events@1.5.0`
+// Exported Functions from `apex:tool/hover-events@1.6.0`
 void exports_hover_events_hover_requested(uint64_t request, exports_hover_events_buffer_id_t buffer, exports_hover_events_version_t version, uint64_t position);
 
-// Exported Functions from `apex:tool/service-events@1.5.0`
+// Exported Functions from `apex:tool/service-events@1.6.0`
 void exports_service_events_deferred(uint64_t id);
 
-// Exported Functions from `apex:tool/resource-events@1.5.0`
+// Exported Functions from `apex:tool/resource-events@1.6.0`
 void exports_resource_events_memory_requested(void);
 
 // Helper Functions
@@ -3622,6 +3689,8 @@ void session_result_selection_error_free(session_result_selection_error_t *ptr);
 void session_result_span_error_free(session_result_span_error_t *ptr);
 
 void session_result_void_error_free(session_result_void_error_t *ptr);
+
+void session_result_edit_cause_error_free(session_result_edit_cause_error_t *ptr);
 
 void positions_error_free(positions_error_t *ptr);
 
@@ -3727,11 +3796,15 @@ void decorations_error_free(decorations_error_t *ptr);
 
 void decorations_decoration_free(decorations_decoration_t *ptr);
 
+void decorations_button_free(decorations_button_t *ptr);
+
 void decorations_option_span_free(decorations_option_span_t *ptr);
 
 void decorations_list_decoration_free(decorations_list_decoration_t *ptr);
 
 void decorations_result_void_error_free(decorations_result_void_error_t *ptr);
+
+void decorations_list_button_free(decorations_list_button_t *ptr);
 
 void drawing_error_free(drawing_error_t *ptr);
 

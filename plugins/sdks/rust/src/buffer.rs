@@ -4,6 +4,8 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use crate::proposals::{self, Board, Change, Edit};
+use crate::session::EditCause;
+use crate::types::Edited;
 use crate::{BufferInfo, Error, ErrorKind, Result, Span, Splice, project, session};
 
 /// The most code points that always fit in one read of 1 MiB.
@@ -85,6 +87,14 @@ impl BufferInfo {
             base: self.version,
             splices: vec![Splice { at, text }],
         })])
+    }
+}
+
+impl Edited {
+    /// Returns what has made the edit. Call it in [`crate::Tool::event`], and react to typing with
+    /// [`proposals::react`].
+    pub fn cause(&self) -> Result<EditCause> {
+        session::cause_of(self.buffer, self.after)
     }
 }
 

@@ -61,6 +61,19 @@ impl Call {
         }
     }
 
+    /// Returns the span of the button that has run the command, in the text of [`Self::body`]. It
+    /// fails if that text has changed since the user pressed the button.
+    pub fn button_span(&self) -> Result<Span> {
+        let body = self.body()?;
+        if (body.id, body.version) != (self.buffer, self.version) {
+            return Err(Error::new(
+                ErrorKind::Conflict,
+                "the text has changed since the button was pressed; press it again",
+            ));
+        }
+        Ok(self.at)
+    }
+
     /// Returns the root of the project of the command's window, else of the focused window, else
     /// of the newest one, else of the session. Requires `dir.read`.
     pub fn project(&self) -> Result<String> {

@@ -8,6 +8,7 @@ use apex_sdk::{BufferId, BufferInfo, Error, Level, Mirror, Result, log};
 
 use crate::document::Document;
 use crate::languages::Language;
+use crate::linked;
 
 const CHAR_COUNT_MAX: u64 = 2_000_000;
 /// Trees of hidden buffers are kept up to these totals. A tree is about 40 times its text.
@@ -124,14 +125,26 @@ impl Buffers {
     }
 }
 
-/// Returns the name of a buffer's language, which is empty if it has none. Fails if a language
-/// package has claimed it.
+/// Returns the name of a buffer's language, which is empty if it has none. Fails if the buffer is
+/// another tool's job, or has made an earlier instance crash.
 pub fn language_of(buffer: &BufferInfo) -> Result<String> {
     let mut settings = buffer.settings()?;
     if let Some(tool) = settings.get("coloured-by") {
         return Err(Error::failed(format!("the tool {tool} handles this file")));
     }
-    Ok(settings.remove("language").unwrap_or_default())
+    if settings.contains_key("grammar.failed") {
+        return Err(Error::failed(
+            "the grammar has failed on this file; see `Notices`",
+        ));
+    }
+
+    let language = settings.remove("language").unwrap_or_default();
+    if !linked::serves(&language) {
+        return Err(Error::failed(
+            "this package does not serve the file's language",
+        ));
+    }
+    Ok(language)
 }
 
 /// Returns whether a buffer is too long for any grammar.

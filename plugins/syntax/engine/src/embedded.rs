@@ -1,5 +1,6 @@
 //! Text in another language, such as a script in HTML or a code block in Markdown.
 
+use std::collections::BTreeMap;
 use std::ops::Range;
 
 use tree_sitter::{Node, Query, QueryMatch, Tree};
@@ -20,17 +21,40 @@ pub struct Injection {
     /// The name that the text gives it. There may be no grammar for it.
     pub language: String,
     ranges: Vec<tree_sitter::Range>,
+    /// Whether the outer language interrupts it, as PHP does HTML.
+    pub is_combined: bool,
 }
 
 impl Injection {
     /// Returns those that overlap a range of bytes.
     pub fn all(outer: Parsed, bytes: Range<usize>) -> Vec<Self> {
+        let Some(query) = outer.language.injections() else {
+            return Vec::new();
+        };
         let mut all = Vec::new();
-        if let Some(query) = outer.language.injections() {
-            outer.matches(query, bytes, |found| {
-                all.extend(Self::new(outer, query, found))
+        let mut combined = BTreeMap::new();
+        outer.matches(query, bytes, |found| match Self::new(outer, query, found) {
+            Some(piece) if piece.is_combined => {
+                let whole = Self {
+                    ranges: Vec::new(),
+                    ..piece
+                };
+                combined.insert((found.pattern_index, whole.language.clone()), whole);
+            }
+            other => all.extend(other),
+        });
+
+        // All the matches of such a pattern are one text, wherever they are.
+        if !combined.is_empty() {
+            outer.matches(query, 0..outer.text.len_bytes(), |found| {
+                if let Some(piece) = Self::new(outer, query, found)
+                    && let Some(whole) = combined.get_mut(&(found.pattern_index, piece.language))
+                {
+                    whole.ranges.extend(piece.ranges);
+                }
             });
         }
+        all.extend(combined.into_values());
         all
     }
 
@@ -50,16 +74,24 @@ impl Injection {
                 .nodes_for_capture_index(query.capture_index_for_name(name)?)
                 .next()
         };
+        let setting = |key: &str| {
+            let mut settings = query.property_settings(found.pattern_index).iter();
+            settings.find(|setting| &*setting.key == key)
+        };
         let language = match captured("injection.language") {
             Some(node) => outer.text.get_byte_slice(node.byte_range())?.to_string(),
-            None => {
-                let mut settings = query.property_settings(found.pattern_index).iter();
-                let setting = settings.find(|setting| &*setting.key == "injection.language")?;
-                setting.value.as_deref()?.to_owned()
-            }
+            None => setting("injection.language")?.value.as_deref()?.to_owned(),
         };
-        let ranges = own_ranges(captured("injection.content")?);
-        Some(Self { language, ranges })
+
+        let content = captured("injection.content")?;
+        Some(Self {
+            language,
+            ranges: match setting("injection.include-children") {
+                Some(_) => vec![content.range()],
+                None => own_ranges(content),
+            },
+            is_combined: setting("injection.combined").is_some(),
+        })
     }
 
     /// Returns its pieces, as ranges of bytes in order.

@@ -80,11 +80,26 @@ impl Canvas {
         self.paint_captures(parsed, parsed.language.highlights());
         if depth < embedded::DEPTH_MAX {
             for injection in Injection::all(parsed, self.bytes.clone()) {
+                let outer = injection.is_combined.then(|| self.styles.clone());
                 let painted = injection.with_tree(parsed, |inner| self.paint(inner, depth + 1));
+                if let Some(outer) = outer {
+                    self.keep_only(&injection, outer);
+                }
                 if painted.is_none() && !injection.is_too_long(parsed) {
                     self.paint_without_grammar(parsed, &injection);
                 }
             }
+        }
+    }
+
+    /// Goes back to earlier styles outside an injection. Its nodes can span the code between its
+    /// pieces.
+    fn keep_only(&mut self, injection: &Injection, earlier: Vec<Option<&'static str>>) {
+        let painted = std::mem::replace(&mut self.styles, earlier);
+        let Range { start, end } = self.bytes;
+        for piece in injection.pieces() {
+            let [from, to] = [piece.start, piece.end].map(|at| at.clamp(start, end) - start);
+            self.styles[from..to].copy_from_slice(&painted[from..to]);
         }
     }
 

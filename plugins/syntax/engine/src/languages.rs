@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::ops::Range;
-use std::sync::OnceLock;
+use std::sync::{Mutex, OnceLock};
 
 use apex_sdk::{BufferId, BufferInfo, Event, Result, Settings, highlighting};
 use tree_sitter::{Parser, Query, QueryError};
@@ -12,6 +12,9 @@ use crate::{dialect, draft};
 
 /// The tool's table. Embedded code and previews look their grammar up here by name.
 static REGISTERED: OnceLock<Registered> = OnceLock::new();
+
+/// The grammars of the package that this instance runs, if any.
+static LINKED: Mutex<Vec<&Language>> = Mutex::new(Vec::new());
 
 struct Registered {
     all: &'static [Language],
@@ -26,47 +29,33 @@ pub struct Run {
     pub style: &'static str,
 }
 
-/// The languages that one tool is built with. It may also colour some without a grammar.
+/// The languages that the tool is built with, and how it colours those without a grammar.
 pub trait Grammars: Default + 'static {
     fn all() -> &'static [Language];
 
     /// Returns the grammar for a name that none has itself, such as an alias.
-    fn find(name: &str, buffer: Option<BufferId>) -> Option<&'static Language> {
-        Language::named(properties_of(name, buffer).get("language")?)
-    }
+    fn find(name: &str, buffer: Option<BufferId>) -> Option<&'static Language>;
 
     /// Colours a range of code points in a text that has no grammar.
-    fn colour(_language: &str, _text: &str, _chars: &Range<usize>) -> Vec<Run> {
-        Vec::new()
-    }
+    fn colour(language: &str, text: &str, chars: &Range<usize>) -> Vec<Run>;
 
     /// Returns the licences that `Syntax --licences` prints.
-    fn notices() -> String {
-        String::new()
-    }
+    fn notices() -> String;
 
     /// Colours a range of code points in a buffer, or returns `None` to leave it to a grammar.
-    fn colour_buffer(&mut self, _buffer: &BufferInfo, _chars: &Range<usize>) -> Option<Vec<Run>> {
-        None
-    }
+    fn colour_buffer(&mut self, buffer: &BufferInfo, chars: &Range<usize>) -> Option<Vec<Run>>;
 
     /// Lists a buffer's definitions, or returns `None` to leave that to a grammar.
-    fn outline_buffer(_buffer: &BufferInfo) -> Result<Option<Listing>> {
-        Ok(None)
-    }
+    fn outline_buffer(buffer: &BufferInfo) -> Result<Option<Listing>>;
 
     /// Returns whether [`Self::event`] needs the edits of a buffer without a grammar.
-    fn wants_edits(&self, _buffer: BufferId) -> bool {
-        true
-    }
+    fn wants_edits(&self, buffer: BufferId) -> bool;
 
     /// Receives every event of the tool.
-    fn event(&mut self, _event: &Event) {}
+    fn event(&mut self, event: &Event);
 
     /// Paints the viewports of the buffers that have no grammar.
-    fn flush(&mut self, _visible: &BTreeMap<BufferId, Vec<Range<usize>>>) -> Result {
-        Ok(())
-    }
+    fn flush(&mut self, visible: &BTreeMap<BufferId, Vec<Range<usize>>>) -> Result;
 
     /// Makes these the languages that [`Language::named`] finds.
     fn register() {
@@ -107,18 +96,35 @@ impl LazyQuery {
 
     fn get(&self, language: &Language) -> &Query {
         let compile = || self.compile(language);
-        (self.compiled).get_or_init(|| compile().expect("a test or a sample compiles every query"))
+        (self.compiled).get_or_init(|| compile().expect("a test or `check` compiles every query"))
     }
 
     fn compile(&self, language: &Language) -> std::result::Result<Query, QueryError> {
-        dialect::compile(&(language.grammar)(), &self.sources.join("\n"))
+        dialect::compile(&language.grammar.get(), &self.sources.join("\n"))
+    }
+}
+
+/// Returns the grammar of a package.
+pub type LinkedGrammar = &'static (dyn Fn() -> tree_sitter::Language + Sync);
+
+enum Grammar {
+    Bundled(fn() -> tree_sitter::Language),
+    Linked(LinkedGrammar),
+}
+
+impl Grammar {
+    fn get(&self) -> tree_sitter::Language {
+        match self {
+            Self::Bundled(grammar) => grammar(),
+            Self::Linked(grammar) => grammar(),
+        }
     }
 }
 
 pub struct Language {
     /// The name in apex's table of languages.
     name: &'static str,
-    grammar: fn() -> tree_sitter::Language,
+    grammar: Grammar,
     highlights: LazyQuery,
     draft: OnceLock<Option<Query>>,
     tags: LazyQuery,
@@ -128,12 +134,32 @@ pub struct Language {
     pub first_pattern_wins: bool,
     /// Whether its embedded code has folds and symbols of its own, as scripts do in HTML.
     pub has_parts: bool,
+    /// Whether its package has it only for code in the files of other languages.
+    pub is_only_embedded: bool,
 }
 
 impl Language {
     pub const fn new(
         name: &'static str,
         grammar: fn() -> tree_sitter::Language,
+        highlights: Sources,
+        tags: Sources,
+    ) -> Self {
+        Self::with_grammar(name, Grammar::Bundled(grammar), highlights, tags)
+    }
+
+    pub const fn of_package(
+        name: &'static str,
+        grammar: LinkedGrammar,
+        highlights: Sources,
+        tags: Sources,
+    ) -> Self {
+        Self::with_grammar(name, Grammar::Linked(grammar), highlights, tags)
+    }
+
+    const fn with_grammar(
+        name: &'static str,
+        grammar: Grammar,
         highlights: Sources,
         tags: Sources,
     ) -> Self {
@@ -147,6 +173,7 @@ impl Language {
             folds: LazyQuery::new(&[]),
             first_pattern_wins: false,
             has_parts: false,
+            is_only_embedded: false,
         }
     }
 
@@ -171,12 +198,21 @@ impl Language {
         self
     }
 
-    pub fn all() -> &'static [Self] {
-        REGISTERED.get().map_or(&[], |tool| tool.all)
+    /// Makes it one of [`Self::linked`], which come before the bundled grammars.
+    pub fn link(self) {
+        LINKED
+            .lock()
+            .expect("there is one thread")
+            .push(Box::leak(Box::new(self)));
+    }
+
+    pub fn linked() -> Vec<&'static Self> {
+        LINKED.lock().expect("there is one thread").clone()
     }
 
     pub fn named(name: &str) -> Option<&'static Self> {
-        let mut all = Self::all().iter();
+        let bundled = REGISTERED.get().map_or(&[][..], |tool| tool.all);
+        let mut all = Self::linked().into_iter().chain(bundled);
         all.find(|language| language.name.eq_ignore_ascii_case(name))
     }
 
@@ -197,24 +233,30 @@ impl Language {
     pub fn parser(&self) -> Parser {
         let mut parser = Parser::new();
         parser
-            .set_language(&(self.grammar)())
-            .expect("a test loads every grammar");
+            .set_language(&self.grammar.get())
+            .expect("a test or `check` loads every grammar");
         parser
     }
 
     /// Loads the grammar and compiles the queries, and explains the first failure.
     pub fn check(&self) -> std::result::Result<(), String> {
-        let loaded = Parser::new().set_language(&(self.grammar)());
+        let loaded = Parser::new().set_language(&self.grammar.get());
         loaded.map_err(|why| format!("{why}; generate the parser with another tree-sitter"))?;
         let queries = [
             ("highlights", &self.highlights),
             ("outline", &self.tags),
             ("folds", &self.folds),
+            ("injections", &self.injections),
         ];
+        if self.highlights.sources.is_empty() {
+            return Err("it has no highlights query; name one in `highlights.files`".into());
+        }
         for (name, query) in queries {
-            let invalid = |why| format!("the {name} query does not suit the grammar: {why}");
-            let compiled = query.compile(self).map_err(invalid)?;
-            query.compiled.get_or_init(|| compiled);
+            if query.compiled.get().is_none() {
+                let invalid = |why| format!("the {name} query does not suit the grammar: {why}");
+                let compiled = query.compile(self).map_err(invalid)?;
+                query.compiled.get_or_init(|| compiled);
+            }
         }
         Ok(())
     }
@@ -235,9 +277,13 @@ impl Language {
     pub fn draft(&self) -> Option<&Query> {
         let compile = || {
             let source = draft::simple_patterns(&self.highlights.sources.join("\n"));
-            dialect::compile(&(self.grammar)(), &source).ok()
+            dialect::compile(&self.grammar.get(), &source).ok()
         };
         self.draft.get_or_init(compile).as_ref()
+    }
+
+    pub fn has_tags(&self) -> bool {
+        !self.tags.sources.is_empty()
     }
 
     pub fn tags(&self) -> &Query {

@@ -1,6 +1,6 @@
 //! Syntax highlighting, folds, selection and outlines from tree-sitter, for any set of grammars.
 //!
-//! The bundled tool `syntax` and every language package are this engine with their own grammars.
+//! The bundled tool `syntax` is this engine with its grammars, and packages link theirs into that.
 //! Only `buffers` and the modules after it call apex. The bundled tool tests the others natively.
 
 mod dialect;
@@ -10,6 +10,8 @@ mod draft;
 pub mod definitions;
 
 pub mod languages;
+
+pub mod linked;
 
 mod excerpt;
 
@@ -49,3 +51,4 @@ mod tool;
 
 pub use languages::{Grammars, Language};
 pub use tool::Syntax;
+pub use tree_sitter;

@@ -1,5 +1,5 @@
-//! Describes a recipe's sample, so that `apex language add` can check a package before it installs
-//! it. No other tool can call this service, because the tool does not provide it to them.
+//! Checks a package's grammars before apex runs it, and describes the sample of a recipe.
+//! No other tool can call this service, because the tool does not provide it to them.
 
 use apex_sdk::{Error, Mirror, Result};
 use serde_json::json;
@@ -10,6 +10,20 @@ use crate::languages::Language;
 use crate::{folds, highlight, structure};
 
 pub const SERVICE: &str = "sample";
+
+/// Checks every linked grammar, and describes a text with the first that the package serves.
+pub fn describe_linked(text: &str) -> Result<String> {
+    let linked = Language::linked();
+    for language in &linked {
+        let invalid = |why| Error::failed(format!("the grammar for {}: {why}", language.name()));
+        language.check().map_err(invalid)?;
+    }
+    let served = linked.into_iter().find(|it| !it.is_only_embedded);
+    describe(
+        served.ok_or_else(|| Error::failed("there is no package's grammar"))?,
+        text,
+    )
+}
 
 /// Returns the styles, outline, folds and first syntax error of a text, as JSON.
 pub fn describe(language: &'static Language, text: &str) -> Result<String> {

@@ -26,7 +26,7 @@ use crate::commands::{self, Expansion};
 use crate::document::{Document, Parsed};
 use crate::languages::Grammars;
 use crate::outline::Outline;
-use crate::{folds, highlight, picker, sample, service, structure};
+use crate::{folds, highlight, linked, picker, sample, service, structure};
 
 const LAYER: &str = "syntax";
 const FOLD_LAYER: &str = "folds";
@@ -123,7 +123,7 @@ impl<G: Grammars> Tool for Syntax<G> {
     fn answer(&mut self, call: ServiceCall) -> Result<String> {
         if call.name == sample::SERVICE {
             G::register();
-            return sample::describe(&G::all()[0], &call.request);
+            return sample::describe_linked(&call.request);
         }
         let missing = || Error::new(ErrorKind::OutOfRange, "the call must name a buffer");
         let buffer = session::buffer(call.buffer.ok_or_else(missing)?)?;
@@ -144,12 +144,13 @@ impl<G: Grammars> Tool for Syntax<G> {
     }
 
     fn highlight(&mut self, language: &str, text: &str, within: Span) -> Vec<StyledSpan> {
-        let runs = highlight::runs_of_text(language, text, &within.range());
+        let runs = linked::serves(language)
+            .then(|| highlight::runs_of_text(language, text, &within.range()));
         let styled = |run: highlight::Run| StyledSpan {
             at: run.at.into(),
             style: run.style.into(),
         };
-        runs.into_iter().flatten().map(styled).collect()
+        runs.flatten().into_iter().flatten().map(styled).collect()
     }
 
     fn wants_edits(&self, buffer: BufferId) -> bool {

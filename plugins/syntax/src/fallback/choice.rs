@@ -67,3 +67,12 @@ pub fn lexer_of(buffer: &BufferInfo) -> Option<Lexer> {
         Choice::Grammar(_) => None,
     }
 }
+
+/// Returns the syntax that lists a buffer's definitions, unless its grammar has a query for that.
+pub fn outliner_of(buffer: &BufferInfo) -> Option<Parser> {
+    if let Some(lexer) = lexer_of(buffer) {
+        return lexer.into_parser();
+    }
+    let grammar = Language::named(&language_of(buffer).ok()?)?;
+    (!grammar.has_tags()).then(|| Parser::new(grammar.name()))?
+}

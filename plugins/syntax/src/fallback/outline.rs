@@ -17,9 +17,9 @@ const TIME_MAX: Duration = Duration::from_secs(4);
 /// More than can be parsed in that time.
 const LEN_MAX: usize = 8 << 20;
 
-/// Returns `None` if the buffer has a grammar, or its syntax marks no definitions.
+/// Returns `None` if a grammar lists the definitions, or the syntax marks none.
 pub fn of_buffer(buffer: &BufferInfo) -> Result<Option<Listing>> {
-    let Some(parser) = choice::lexer_of(buffer).and_then(|lexer| lexer.into_parser()) else {
+    let Some(parser) = choice::outliner_of(buffer) else {
         return Ok(None);
     };
 

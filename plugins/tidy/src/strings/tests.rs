@@ -1,3 +1,6 @@
+#[path = "../../../lexer/src/tests/corpus.rs"]
+mod corpus;
+
 use super::*;
 
 const RUST: &str = r##"comment //; block-comment /* */; long-strings "; char-literals on;
@@ -31,6 +34,28 @@ fn check(properties: &str, marked: &str) {
             String::from_iter((0..).zip(marked.chars()).map(mark)),
             marked
         );
+    }
+}
+
+#[test]
+fn the_lexers_corpus_keeps_the_ends_of_lines_in_its_strings_and_no_others() {
+    for language in corpus::LANGUAGES {
+        let settings = language.settings.iter();
+        let settings = settings.map(|&(key, value)| (key.into(), value.into()));
+        let syntax = Syntax::of(&settings.collect()).unwrap();
+
+        for marked in language.texts {
+            let text = String::from_iter(corpus::characters(marked).map(|(c, _)| c));
+            let strings = syntax.long_strings(&text);
+
+            let characters = (0..).zip(corpus::characters(marked));
+            for (position, (_, class)) in characters.filter(|(_, (c, _))| *c == '\n') {
+                let is_kept = strings.iter().any(|string| string.contains(&position));
+                let is_in_string = class == Some(Class::String);
+                let file = language.file;
+                assert_eq!(is_kept, is_in_string, "{file}: {marked:?} at {position}");
+            }
+        }
     }
 }
 

@@ -90,7 +90,7 @@ pub(super) fn compare_directories(s: &mut Session) {
     assert_eq!(enter(s, 1), ["2", ""]);
     for (row, texts) in [("2", ["3", "4"]), ("3", ["", "5"])] {
         s.switch("new+Compare");
-        assert_eq!(s.body(), " D gone?\n M sub/f\n A z\n");
+        assert_eq!(s.body(), " D gone␊\n M sub/f\n A z\n");
         s.ok(&["select", row]);
         s.exec("Compare");
         assert_eq!(enter(s, 1), texts);

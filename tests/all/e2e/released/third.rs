@@ -146,6 +146,7 @@ fn a_panel_keeps_its_rows_side_and_width() {
 pub(super) fn check_record_keys(fixture: &str) {
     let current: Vec<_> = records::ALL
         .iter()
+        .chain(&records::RETIRED)
         .map(|spec| format!("{:?} {}", spec.scope, spec.pattern))
         .collect();
     let released = fs::read_to_string(format!("{fixture}/record-keys.txt")).unwrap();

@@ -33,15 +33,15 @@ fn only_selected_text_of_a_file_in_a_trusted_project_starts_a_program_unasked() 
     let mut ui = terminal(&home, "exec apex p/src/f");
     ui.wait_for("uname");
     ui.keys(F5);
-    ui.wait_for("uname  can start a program in an untrusted project");
+    ui.wait_for("It can start a program in an untrusted project.");
     home.ok(&["trust", "p"]);
     ui.keys("\x1b");
-    ui.wait_for("was not run");
+    ui.wait_gone("Run this text");
     ui.keys(F5);
-    ui.wait_for("uname  can start a program");
+    ui.wait_for("It can start a program.");
     assert!(!ui.text().contains("untrusted project"));
     ui.keys("\x1b");
-    ui.wait_for("was not run");
+    ui.wait_gone("Run this text");
     ui.keys(&["\x1b[1;2F", F5].concat());
     ui.wait_for("Linux");
 }
@@ -154,10 +154,11 @@ fn wait_asks_about_other_unsaved_edits_each_time() {
     write(&home, "notes", "saved\n");
     home.ok(&["open", "notes"]);
     super::in_window(&home, "notes", &["exec", "Edit ,c/mine/"]);
-    for (answer, text) in [("\r", "mine"), ("\x12", "saved\n")] {
+    for (answer, text) in [(2, "mine"), (1, "saved\n")] {
         let mut ui = terminal(&home, "exec apex --wait notes");
         ui.wait_for("Keep the unsaved edits?");
-        ui.keys(answer);
+        ui.choose(answer);
+        ui.wait_gone("unsaved edits");
         ui.wait_for("aborts");
         ui.wait_for(text.trim());
         ui.keys(ABORT);

@@ -59,10 +59,12 @@ fn a_turn_waits_for_trust_for_a_login_and_for_consent_without_history() {
     project.hear("Waiting for you to trust");
     project.0.home.ok(&["trust"]);
     project.0.ui.wait_for("agent asks: Log in");
-    project.0.ui.keys(&format!("{QUESTION}{DOWN}\r"));
+    project.0.ui.keys(QUESTION);
+    project.0.ui.choose(1);
     project.0.ui.wait_for("agent asks: Send");
     assert!(!project.hear("history is switched off").contains("<hello>"));
-    project.0.ui.keys(&format!("{QUESTION}{DOWN}{DOWN}\r"));
+    project.0.ui.keys(QUESTION);
+    project.0.ui.choose(2);
     project.hear("<hello>");
 }
 
@@ -94,7 +96,7 @@ fn a_permission_outlasts_typing_and_a_dropped_link() {
     project.wait_text("a.txt", &format!("y\n1\n{TEXT}"));
     project.0.ui.keys(QUESTION);
     project.0.ui.wait_for("rm x");
-    project.0.ui.keys(&format!("{DOWN}{DOWN}\r"));
+    project.0.ui.choose(2);
     let text = project.hear("> Reject\n<no>\nTurn 1 changed 0");
     assert_eq!(text.matches("<away>").count(), 1);
 }

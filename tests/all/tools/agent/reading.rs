@@ -87,7 +87,8 @@ fn a_request_to_edit_opens_in_a_comparison_until_it_is_answered() {
     project.0.ui.wait_for("+2!");
     project.0.ui.keys(ESCAPE);
     project.0.ui.wait_for("requested");
-    project.0.ui.keys(&format!("{QUESTION}{DOWN}\r"));
+    project.0.ui.keys(QUESTION);
+    project.0.ui.choose(1);
     project.hear("<yes>");
     project.0.ui.wait_gone("requested");
     project.wait_text("a.txt", TEXT);

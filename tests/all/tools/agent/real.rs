@@ -81,5 +81,5 @@ fn allow(project: &mut Project, words: &str) {
     let mut choices = screen.lines().filter_map(|it| Some(it.split_once("○ ")?.1));
     let is_once = |it: &str| ["Allow  ", "Yes  "].iter().any(|word| it.starts_with(word));
     let index = choices.position(is_once).expect(&screen);
-    project.0.ui.keys(&format!("{}\r", DOWN.repeat(index + 1)));
+    project.0.ui.choose(index + 1);
 }

@@ -25,7 +25,8 @@ fn known_agents_are_offered_if_they_are_installed() {
     }
     project.0.ui.keys("say hello\r");
     project.0.ui.wait_for("Which agent?");
-    project.0.ui.keys(&format!("{QUESTION}{DOWN}\r"));
+    project.0.ui.keys(QUESTION);
+    project.0.ui.choose(1);
     project.hear("<hello>");
     assert!(
         project
@@ -44,7 +45,10 @@ fn a_message_waits_for_a_login_in_a_terminal() {
     let mut project = Project::new();
     project.ask("demand | say inside");
     project.0.ui.wait_for("Log in to bot?");
-    project.0.ui.keys(&format!("{QUESTION}{DOWN}{DOWN}\r"));
+    project.0.ui.keys(QUESTION);
+    project.0.ui.choose(2);
+    // The question quotes the script, which has the same word.
+    project.0.ui.wait_gone("○ ");
     let prompt = project.0.ui.wait_for("Code:");
     let button = apex_tests::harness::pty::Button::B1;
     project.0.ui.click(button, prompt);

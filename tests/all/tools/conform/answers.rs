@@ -6,7 +6,7 @@ use crate::tools::hostile::probe::{Probe, open, session};
 use crate::tools::runnable::configure;
 
 const PRELUDE: &str = "const [answers, config, history, timeline] = await Promise.all(
-      ['answers', 'config', 'history', 'timeline'].map((it) => import(`apex:tool/${it}@1.5.0`)));
+      ['answers', 'config', 'history', 'timeline'].map((it) => import(`apex:tool/${it}@1.6.0`)));
     const get = async (request, name) => (await apex.finished(request), answers[name](request));";
 const PLACES: &str = "const { name, directory } = call.buffer;
     const during = { directory, first: 'a', last: 'b' };

@@ -10,7 +10,6 @@ use crate::tools::hostile::probe::{Probe, open};
 use crate::tools::templates::{Project, fixture};
 
 const ESCAPE: &str = "\x1b[27u";
-const DOWN: &str = "\x1b[B";
 
 struct Scene<'a> {
     home: &'a Home,
@@ -49,7 +48,7 @@ impl Scene<'_> {
             { cap = 'dir.read', scope = 'ask' }, { cap = 'service.call', scope = 'listener.*' }";
         let probe = Probe::start(home, "Probe", wants);
         let buffer = probe.eval("return call.buffer.id");
-        let client = probe.eval("return (await import('apex:tool/session@1.5.0')).me()");
+        let client = probe.eval("return (await import('apex:tool/session@1.6.0')).me()");
         self.expect(&format!("attached {client} probe"));
         probe.eval("call.buffer.decorate('a', [{ start: 0, end: 1, kind: 'warning', text: 'é' }])");
         self.expect("diagnostics-changed 2 é");
@@ -106,7 +105,7 @@ impl Scene<'_> {
         ui.wait_for("Which?");
         ui.keys("\x1bZ");
         ui.wait_for("second");
-        ui.keys(&format!("{DOWN}{DOWN}\r"));
+        ui.choose(2);
         self.expect("answered 1");
 
         ui.keys("\x1bxDo console\r");

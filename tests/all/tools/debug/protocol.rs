@@ -5,7 +5,7 @@ use std::process::Stdio;
 
 use apex_tests::harness::running;
 
-use super::{CONSOLE, CONTINUE, DEBUG, DOWN, Project, RESTART, STOP};
+use super::{CONSOLE, CONTINUE, DEBUG, Project, RESTART, STOP};
 use crate::tools::runnable;
 
 const ADAPTER: (&str, &str) = ("toy_adapter.py", include_str!("toy_adapter.py"));
@@ -87,7 +87,8 @@ fn an_address_is_named_and_allowed_before_anything_connects_to_it() {
     for (choice, outcome) in [(1, "did not connect"), (2, "attach None")] {
         project.keys(&[DEBUG]);
         project.see(&format!("{address}? "));
-        project.keys(&[QUESTION, &DOWN.repeat(choice), "\r"]);
+        project.keys(&[QUESTION]);
+        project.editor.ui.choose(choice);
         project.read("+Debug", outcome);
     }
     project.read("+Stack", "in1");

@@ -1,7 +1,7 @@
 //! The features that do not depend on the adapter, with debugpy.
 
 use apex_tests::harness::home::text;
-use apex_tests::harness::{Pty, running};
+use apex_tests::harness::{Home, Pty, running};
 use rustix::process::{Pid, Signal, kill_process};
 
 use super::{
@@ -214,4 +214,30 @@ fn two_projects_are_debugged_at_once() {
     second.wait_gone("▶");
     first.keys(&[OVER]);
     first.see_stop("c = 3");
+}
+
+#[test]
+fn clearing_breakpoints_spares_the_rest_of_a_visited_project() {
+    let mut first = Project::python("a = 1\n");
+    let root = first.editor.home.path().join("second");
+    std::fs::create_dir_all(root.join(".git")).unwrap();
+    std::fs::write(root.join("far.py"), "far = 1\n").unwrap();
+    std::fs::write(root.join("near.py"), "near = 1\n").unwrap();
+    let visit = |home: &Home| Pty::apex_of(home, &["far.py"], |ui| ui.cwd(&root));
+    let mut second = visit(&first.editor.home);
+    second.wait_for("far = 1");
+    second.keys(BREAK);
+    second.wait_for("◆");
+
+    let near = root.join("near.py");
+    first.editor.command(&format!("New {}", text(&near)));
+    first.see("near = 1");
+    first.keys(&[BREAK]);
+    first.see_sign('◆', "near = 1");
+    first.editor.command("Break clear");
+    first.editor.ui.wait_gone("◆");
+
+    second.kill();
+    first.editor.home.ok(&["daemon", "restart"]);
+    visit(&first.editor.home).wait_for("◆");
 }

@@ -106,7 +106,7 @@ fn calls_are_checked_and_a_question_waits_for_one_answer_from_any_ui() {
         ui.wait_for("Reject");
         ui
     });
-    first.keys("\x1b[B\x1b[B\r");
+    first.choose(2);
     second.wait_for("Answered or withdrawn");
     second.keys("\x1b[B\r");
     second.wait_for("chose 1;");

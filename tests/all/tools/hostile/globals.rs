@@ -19,6 +19,13 @@ fn scripts_have_the_globals_of_the_web_and_only_their_own_variables() {
         let (body, expected) = case.trim().rsplit_once('\n').unwrap();
         probe.check(body, expected);
     }
+    for unsupported in [
+        "NumberFormat('en', { signDisplay: 'always' })",
+        "DateTimeFormat('en', { era: 'short' })",
+    ] {
+        let body = format!("try {{ Intl.{unsupported} }} catch (error) {{ return error.name }}");
+        probe.check(&body, "RangeError");
+    }
     probe.check("return apex.env('TZ').slice(0, 3)", "CET");
     probe.refuses(&[("apex.env('HOME')", 1), ("apex.env('TZ\\0')", 4)]);
 

@@ -1,5 +1,6 @@
-//! Inlay hints, symbol highlights, declarations and the call hierarchy.
+//! Inlay hints, code lenses, symbol highlights, declarations and the call hierarchy.
 
+use apex_tests::harness::pty::Button;
 use apex_tests::harness::{Editor, Home};
 use serde_json::{Value, json};
 
@@ -140,4 +141,45 @@ fn keys_walk_up_the_callers_and_open_a_call() {
     editor.ui.keys("!");
     let other = Window::open(&editor.home, "b.x");
     wait_text("!three", || other.text());
+}
+
+#[test]
+fn a_code_lens_is_a_button_if_apex_can_carry_out_its_command() {
+    let home = scripted::start("");
+    let capabilities = json!({
+        "codeLensProvider": {"resolveProvider": true},
+        "executeCommandProvider": {"commands": ["generate"]},
+    });
+    declare(&home, capabilities);
+    let lens = |line, title, command, arguments: Value| {
+        let command = json!({"title": title, "command": command, "arguments": arguments});
+        json!({"range": range(line, 0, 3), "command": command})
+    };
+    let lenses = [
+        lens(0, "Generate", "generate", json!(["first"])),
+        lens(0, "Foreign", "extension.only", json!([])),
+        json!({"range": range(1, 0, 3)}),
+    ];
+    on(&home, "textDocument/codeLens", &json!({"result": lenses}));
+    let places = json!(["", {}, [{"uri": uri(&home, "b.x"), "range": range(1, 0, 3)}]]);
+    let resolved = lens(1, "1 use", "editor.action.showReferences", places);
+    on(&home, "codeLens/resolve", &json!({"result": resolved}));
+    on(&home, "workspace/executeCommand", &json!({"result": null}));
+    let file = path(&home, "a.x");
+    let mut editor = Editor::open(home, "lsp", &file);
+
+    let cell = editor.ui.wait_for("[Generate]");
+    assert!(!editor.ui.text().contains("Foreign"));
+    editor.ui.click(Button::B1, cell);
+    wait_text(r#""arguments":["first"],"command":"generate""#, || {
+        received(&editor.home)
+    });
+
+    let cell = editor.ui.wait_for("[1 use]");
+    editor.ui.click(Button::B1, cell);
+    editor.ui.wait_for("b.x:2");
+    editor.ui.keys("\x1b");
+
+    editor.home.ok(&["set", "code-lenses", "off"]);
+    editor.ui.wait_gone("[Generate]");
 }

@@ -37,7 +37,7 @@ fn no_call_reaches_the_window_of_permission_requests() {
     author.start("Try");
     author.write("");
     let mut pty = Pty::apex(&author.home, &[]);
-    pty.wait_for("1 tool needs permission");
+    pty.wait_for("t has changed");
     pty.keys("\x1bxGrants\r");
     Peer::follow(&author.home).wait(|peer| peer.state().buffer_named("+Grants"));
     for (index, route) in routes.iter().enumerate() {

@@ -194,3 +194,14 @@ def test_c(subtests):
         it.contains("3 failed, 1 passed, 3 errors")
     });
 }
+
+#[test]
+fn a_button_runs_its_own_test_before_any_other_run() {
+    let text = "import unittest\nclass A(unittest.TestCase):\n    \
+        def test_a(self): self.fail()\n    def test_b(self): pass\n";
+    let mut project = Project::new(&[("test_a.py", text), ("setup.py", "")]);
+    let ui = &mut project.editor.ui;
+    let (x, y) = ui.wait_for("pass  [Run]");
+    ui.click(apex_tests::harness::pty::Button::B1, (x + 7, y));
+    project.wait_summary("1 passed");
+}

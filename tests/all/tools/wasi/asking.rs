@@ -25,8 +25,10 @@ fn a_yes_in_the_prompt_allows_one_host_to_one_tool_until_it_is_revoked() {
     ui.keys(&format!(
         "\x1bxOne return 'got ' + (await {fetch}).status\r"
     ));
-    ui.wait_for("Allow this tool to connect?  Alt-Shift-Y");
-    ui.wait_for(&format!("{host}  one wants to connect to this host"));
+    ui.wait_for("Allow this tool to connect?");
+    ui.wait_for("Alt-Shift-Y");
+    ui.wait_for(&format!("{host}  "));
+    ui.wait_for("one wants to connect to this host");
     ui.keys("\x1bY");
     ui.wait_for("got 200");
     assert_has(
@@ -63,7 +65,8 @@ fn a_request_through_wasi_http_raises_the_same_question() {
     assert_eq!(get(), "Other");
 
     let mut ui = Pty::apex(&home, &[]);
-    ui.wait_for("Allow this tool to connect?  Alt-Shift-Y");
+    ui.wait_for("Allow this tool to connect?");
+    ui.wait_for("Alt-Shift-Y");
     ui.keys("\x1bY");
     ui.wait_for("allowed ordinary to");
     assert_eq!(get(), "200");
@@ -81,8 +84,10 @@ fn reading_and_changing_a_folder_are_separate_questions() {
 
     probe.refuses(&[(&read, PENDING)]);
     let mut ui = Pty::apex(&home, &[]);
-    ui.wait_for("Allow this tool to read files?  Alt-Shift-Y");
-    ui.wait_for("/my notes  one wants to read");
+    ui.wait_for("Allow this tool to read files?");
+    ui.wait_for("Alt-Shift-Y");
+    ui.wait_for("/my notes  ");
+    ui.wait_for("one wants to read");
     ui.keys("\x1bY");
     ui.wait_for("allowed one to read everything under");
     probe.check(&format!("return {read}"), "noted");

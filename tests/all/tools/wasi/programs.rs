@@ -177,3 +177,27 @@ fn its_messages_become_diagnostics_that_follow_the_unsaved_text() {
         }
     }
 }
+
+#[test]
+fn a_checker_may_name_its_file_by_the_absolute_path() {
+    let home = session();
+    let path = home.files().join("a.txt");
+    home.install("plain");
+    let manifest = format!(
+        "id = 'a.b'\nversion = '1'\nsummary = 'A test.'\n\
+         want = [{{ cap = 'dir.read', scope = '.' }}]\n\
+         [program]\nfiles = ['*.txt']\ncheck = ['check', {path:?}]"
+    );
+    fs::write(home.plugins().join("plain.toml"), manifest).unwrap();
+    home.ok(&["tool", "grant", "plain"]);
+    let wants = "{ cap = 'diagnostics.read', scope = 'buffer:*' }, \
+                 { cap = 'shard.follow', scope = 'buffer:*' }";
+    let probe = Probe::start(&home, "Probe", wants);
+
+    exec(&home, "a.txt", "Edit ,c/teh/");
+    let list = "return `[${(await apex.diagnostics()).map((one) => one.message)}]`";
+    let patience = Patience::new();
+    while !probe.eval(list).contains("[a typo]") {
+        patience.check(|| probe.eval(list));
+    }
+}

@@ -6,13 +6,13 @@
  * for each call, then a line `SHARD AUTHOR EVENT` for each entry, shard by shard; `show.js` says
  * how values are written.
  */
-import desk from 'apex:tool/desk@1.5.0';
-import positions from 'apex:tool/positions@1.5.0';
-import process from 'apex:tool/process@1.5.0';
-import proposals from 'apex:tool/proposals@1.5.0';
-import session from 'apex:tool/session@1.5.0';
-import terminal from 'apex:tool/terminal@1.5.0';
-import timers from 'apex:tool/timers@1.5.0';
+import desk from 'apex:tool/desk@1.6.0';
+import positions from 'apex:tool/positions@1.6.0';
+import process from 'apex:tool/process@1.6.0';
+import proposals from 'apex:tool/proposals@1.6.0';
+import session from 'apex:tool/session@1.6.0';
+import terminal from 'apex:tool/terminal@1.6.0';
+import timers from 'apex:tool/timers@1.6.0';
 
 import { show, showId, showShard, tuple } from './show.js';
 

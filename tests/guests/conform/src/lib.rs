@@ -25,12 +25,12 @@ wit_bindgen::generate!({
     inline: "
         package apex:tests;
         world conform {
-            include apex:tool/follower-tool@1.5.0;
-            include apex:tool/command-tool@1.5.0;
-            import apex:tool/process@1.5.0;
-            import apex:tool/terminal@1.5.0;
-            export apex:tool/alarms@1.5.0;
-            export apex:tool/children@1.5.0;
+            include apex:tool/follower-tool@1.6.0;
+            include apex:tool/command-tool@1.6.0;
+            import apex:tool/process@1.6.0;
+            import apex:tool/terminal@1.6.0;
+            export apex:tool/alarms@1.6.0;
+            export apex:tool/children@1.6.0;
         }
     ",
     world: "apex:tests/conform",

@@ -12,12 +12,12 @@ wit_bindgen::generate!({
     inline: "
         package apex:tests;
         world decor {
-            import apex:tool/session@1.5.0;
-            import apex:tool/decorations@1.5.0;
-            import apex:tool/viewports@1.5.0;
-            export apex:tool/lifecycle@1.5.0;
-            export apex:tool/follower@1.5.0;
-            export apex:tool/viewport-events@1.5.0;
+            import apex:tool/session@1.6.0;
+            import apex:tool/decorations@1.6.0;
+            import apex:tool/viewports@1.6.0;
+            export apex:tool/lifecycle@1.6.0;
+            export apex:tool/follower@1.6.0;
+            export apex:tool/viewport-events@1.6.0;
         }
     ",
     world: "apex:tests/decor",

@@ -20,8 +20,8 @@ wit_bindgen::generate!({
     inline: "
         package apex:tests;
         world hostile {
-            include apex:tool/follower-tool@1.5.0;
-            import apex:tool/process@1.5.0;
+            include apex:tool/follower-tool@1.6.0;
+            import apex:tool/process@1.6.0;
         }
     ",
     world: "apex:tests/hostile",

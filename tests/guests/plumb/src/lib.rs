@@ -17,10 +17,10 @@ wit_bindgen::generate!({
     inline: "
         package apex:tests;
         world plumb {
-            import apex:tool/desk@1.5.0;
-            import apex:tool/session@1.5.0;
-            export apex:tool/lifecycle@1.5.0;
-            export apex:tool/plumber@1.5.0;
+            import apex:tool/desk@1.6.0;
+            import apex:tool/session@1.6.0;
+            export apex:tool/lifecycle@1.6.0;
+            export apex:tool/plumber@1.6.0;
         }
     ",
     world: "apex:tests/plumb",

@@ -1,5 +1,5 @@
 /** The tool `tests/guests/sink` in JavaScript, as far as it counts what it is told. */
-import desk from 'apex:tool/desk@1.5.0';
+import desk from 'apex:tool/desk@1.6.0';
 
 const INFO = 2;
 

@@ -1,17 +1,17 @@
 //! The results of the checks. A problem cannot be reported without its fix.
 
+use serde::Deserialize;
+
 use crate::output::table;
 
-const NAME_COUNT_MAX: usize = 6;
-
-/// The result of one check.
-#[derive(Debug)]
+/// The result of one check. `apexd doctor` prints these as JSON.
+#[derive(Clone, Debug, Deserialize)]
 pub(super) struct Finding {
     text: String,
     status: Status,
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug, Deserialize)]
 enum Status {
     Ok,
     Note,
@@ -25,14 +25,6 @@ impl Finding {
             text: text.into(),
             status: Status::Ok,
         }
-    }
-
-    /// Lists programs that few users need, a few in each row.
-    pub(super) fn not_installed(names: &[String]) -> impl Iterator<Item = Self> {
-        names.chunks(NAME_COUNT_MAX).map(|names| Self {
-            text: format!("not installed: {}", names.join(", ")),
-            status: Status::Note,
-        })
     }
 
     /// Reports that an optional feature is unavailable.

@@ -54,6 +54,10 @@ fn check_tool(tool: &ToolInfo) -> Finding {
             format!("{name} cannot be loaded: {note}"),
             format!("reinstall or delete {path}"),
         ),
+        RunState::Incomplete => Finding::warning(
+            format!("{name}: {}", tool.note),
+            format!("apex tool reload {name}"),
+        ),
         RunState::Failed | RunState::Held | RunState::Restarting => Finding::error(
             format!("{name} has failed: {note}"),
             format!("read `apex tool log {argument}`, then run `apex tool reload {argument}`"),

@@ -1,25 +1,21 @@
-//! Builds a recipe's package in the user's cache, where the compiled engine stays for the next one.
+//! Builds a recipe's package in the user's cache.
 //!
 //! Only the grammar's C files are compiled, and only to WebAssembly. Its crate's build script and
 //! dependencies never run.
 
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
-use std::{env, fs, io};
+use std::{fs, io};
 
 use apex_sys::xdg::{self, Base};
 use serde::Deserialize;
 use tokio::process::Command;
 
-use super::recipe::{Crate, Origin, Recipe};
+use super::recipe::{self, Crate, Origin, Recipe};
 use crate::output::complain;
 use crate::sources;
-use crate::tool::apexd;
 
 type Result<T> = std::result::Result<T, String>;
-
-/// Link-time optimization would compile the engine again for each package.
-const BUILD: &str = "build --release --locked --config profile.release.lto=false --target-dir";
 
 /// The build directory. Other builds wait until this is dropped.
 pub(super) struct Workshop {
@@ -62,48 +58,38 @@ impl Workshop {
         Ok(Self { root, _lock: lock })
     }
 
-    /// Returns the path of the packed component.
+    /// Compiles a recipe's grammar, and returns the path of its package's manifest.
     pub(super) async fn build(&self, recipe: &Recipe) -> Result<PathBuf> {
         let lacking = "a compiler is missing; install it as shown above, and try again";
-        run(self.script("packages.sh").arg("cc"), lacking).await?;
-        run(self.cargo().arg("setup"), lacking).await?;
+        run(self.compiler().arg("setup"), lacking).await?;
         let root = match &recipe.grammar.origin {
             Origin::Crate(origin) => self.fetch(origin).await?,
             Origin::Path(path) => path.clone(),
         };
-        let (sources, inputs) = (
-            root.join(&recipe.grammar.directory),
-            self.root.join("recipe"),
-        );
+        let sources = root.join(&recipe.grammar.directory);
         check_sources(&sources)?;
-        let manifest = recipe.manifest(&root)?;
-        let order = ("first-pattern-wins", recipe.first_pattern_wins.to_string());
-        let settings = [("name", recipe.language.clone()), order];
-        for (name, text) in settings.into_iter().chain(recipe.queries(&root)?) {
-            write(&inputs.join(name), text)?;
+
+        let language = &recipe.language;
+        let manifest = self.write_manifest(language, &recipe.manifest(&root)?)?;
+        for (name, text) in recipe.queries(&root)? {
+            write(&manifest.with_file_name("queries").join(name), text)?;
         }
-        let target = match env::var_os("CARGO_TARGET_DIR") {
-            Some(directory) => std::path::absolute(directory).map_err(|why| why.to_string())?,
-            None => self.root.join("target"),
-        };
-        let mut cargo = self.cargo();
-        cargo.args(BUILD.split(' ')).arg(&target);
-        cargo
-            .env("APEX_GRAMMAR", sources)
-            .env("APEX_RECIPE", inputs);
-        run(&mut cargo, "the build failed; see the messages above").await?;
-        let built = target.join("wasm32-wasip2/release/syntax_package.wasm");
-        self.pack(&built, &recipe.tool(), &manifest).await
+
+        let mut compiler = self.compiler();
+        compiler
+            .arg("grammar")
+            .arg(&sources)
+            .arg(entry_point(&sources)?);
+        compiler.arg(manifest.with_file_name(format!("tree-sitter-{language}.wasm")));
+        run(&mut compiler, "the build failed; see the messages above").await?;
+        Ok(manifest)
     }
 
-    async fn pack(&self, built: &Path, tool: &str, manifest: &str) -> Result<PathBuf> {
-        let package = self.root.join(format!("packages/{tool}.wasm"));
-        let beside = package.with_extension("toml");
-        write(&beside, manifest)?;
-        fs::copy(built, &package).map_err(cannot_write(&package))?;
-        let packed = apexd::run(&[Path::new("share"), Path::new("pack"), &package]).await;
-        fs::remove_file(&beside).map_err(cannot_write(&beside))?;
-        packed.map(|_| package).map_err(|error| error.to_string())
+    /// Writes the manifest of a language's package into a directory of its own.
+    pub(super) fn write_manifest(&self, language: &str, text: &str) -> Result<PathBuf> {
+        let tool = recipe::tool(language);
+        let manifest = self.root.join(format!("packages/{tool}/{tool}.toml"));
+        write(&manifest, text).map(|()| manifest)
     }
 
     /// Has cargo download a crate, with the user's mirrors and proxies, and returns its directory.
@@ -144,19 +130,25 @@ impl Workshop {
         path.and_then(|it| Some(it.parent()?.into())).ok_or(failure)
     }
 
-    /// Returns the script that runs cargo for WebAssembly, or says which compiler is missing.
-    fn cargo(&self) -> Command {
-        let mut command = self.script("rust.sh");
-        command.arg(self.root.join("toolchains"));
-        command
-    }
-
-    fn script(&self, name: &str) -> Command {
+    /// Returns the script that compiles for WebAssembly, or says which compiler is missing.
+    fn compiler(&self) -> Command {
         let (sources, mut command) = (self.root.join("sources"), Command::new("/bin/sh"));
-        command.arg(sources.join("xtask/toolchains").join(name));
-        command.current_dir(sources.join("plugins/syntax/package"));
+        command.arg(sources.join("xtask/toolchains/rust.sh"));
+        command.arg(self.root.join("toolchains"));
+        command.current_dir(sources.join("plugins/syntax"));
         command
     }
+}
+
+/// Returns the name of the function with which a generated parser ends.
+fn entry_point(sources: &Path) -> Result<String> {
+    let parser = sources.join("parser.c");
+    let code = fs::read_to_string(&parser)
+        .map_err(|why| format!("cannot read {}: {why}", parser.display()))?;
+    let rest = code.rfind("*tree_sitter_").map(|at| &code[at + 1..]);
+    let name = rest.and_then(|rest| rest.split('(').next());
+    name.map(String::from)
+        .ok_or_else(|| format!("{} defines no language", parser.display()))
 }
 
 fn check_sources(directory: &Path) -> Result<()> {

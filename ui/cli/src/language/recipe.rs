@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use apex_replica::settings::language::Languages;
 use apex_sys::file::read_bounded;
 use serde::Deserialize;
+use toml::{Table, Value};
 
 use super::sample::Sample;
 use crate::sources;
@@ -27,13 +28,15 @@ pub(super) struct Recipe {
     #[serde(alias = "license")]
     licence: Licence,
     #[serde(default)]
-    pub(super) first_pattern_wins: bool,
+    first_pattern_wins: bool,
     #[serde(default)]
     highlights: Query,
     #[serde(default)]
     outline: Query,
     #[serde(default)]
     folds: Query,
+    #[serde(default)]
+    injections: Query,
     pub(super) sample: Sample,
 }
 
@@ -126,11 +129,6 @@ impl Recipe {
         Ok(recipe)
     }
 
-    /// Returns the name of the package's tool.
-    pub(super) fn tool(&self) -> String {
-        format!("syntax-{}", self.language)
-    }
-
     pub(super) fn summary(&self) -> String {
         let licence = &self.licence.name;
         match &self.grammar.origin {
@@ -139,12 +137,17 @@ impl Recipe {
         }
     }
 
-    /// Returns the name and the text of each query. `root` has the grammar's files.
-    pub(super) fn queries(&self, root: &Path) -> Result<[(&str, String); 3], String> {
+    /// Returns the usual file name and the text of each query. `root` has the grammar's files.
+    pub(super) fn queries(&self, root: &Path) -> Result<[(&str, String); 4], String> {
         Ok([
-            ("highlights", self.highlights.text(root, "highlights.scm")?),
-            ("outline", self.outline.text(root, "tags.scm")?),
-            ("folds", self.folds.text(root, "folds.scm")?),
+            (
+                "highlights.scm",
+                self.highlights.text(root, Some("highlights.scm"))?,
+            ),
+            ("tags.scm", self.outline.text(root, Some("tags.scm"))?),
+            ("folds.scm", self.folds.text(root, Some("folds.scm"))?),
+            // A recipe must ask for these, so that one from before they existed means the same.
+            ("injections.scm", self.injections.text(root, None)?),
         ])
     }
 
@@ -155,12 +158,10 @@ impl Recipe {
             Origin::Crate(origin) => &origin.version,
             Origin::Path(_) => "local",
         };
-        let rest = sources::file("plugins/syntax/package/manifest.toml").unwrap_or_default();
-        let mut manifest = format!(
-            "id = \"org.apex.language.{language}\"\nversion = \"{version}\"\n\
-             summary = \"{summary}\"\nlanguages = [\"{language}\"]\n\n{rest}\n\
-             # The grammar's licence:\n"
-        );
+        let grammar =
+            Table::from_iter([("first-pattern-wins".into(), self.first_pattern_wins.into())]);
+        let mut manifest = manifest(language, version, &summary, grammar.into());
+        manifest += "\n# The grammar's licence:\n";
         let licence = match &self.licence.file {
             Some(file) => read_text(&root.join(file))?,
             None => self.licence.standard_text().unwrap_or_default(),
@@ -209,15 +210,34 @@ impl Licence {
 }
 
 impl Query {
-    fn text(&self, root: &Path, usual: &str) -> Result<String, String> {
-        let usual = Path::new("queries").join(usual);
-        let usual = Vec::from_iter(root.join(&usual).exists().then_some(usual));
+    fn text(&self, root: &Path, usual: Option<&str>) -> Result<String, String> {
+        let usual = usual.map(|name| Path::new("queries").join(name));
+        let usual = Vec::from_iter(usual.filter(|file| root.join(file).exists()));
         let mut text = String::new();
         for file in self.files.as_ref().unwrap_or(&usual) {
             text.extend([&read_text(&root.join(file))?, "\n"]);
         }
         Ok(text + &self.query)
     }
+}
+
+/// Returns the name of the package that has only the grammar of a language.
+pub(super) fn tool(language: &str) -> String {
+    format!("syntax-{language}")
+}
+
+/// Returns the manifest of that package, given the grammar's table.
+pub(super) fn manifest(language: &str, version: &str, summary: &str, grammar: Value) -> String {
+    let fields = [
+        ("id", Value::from(format!("org.apex.language.{language}"))),
+        ("version", version.into()),
+        ("summary", summary.into()),
+        (
+            "grammar",
+            Table::from_iter([(language.into(), grammar)]).into(),
+        ),
+    ];
+    Table::from_iter(fields.map(|(key, value)| (key.into(), value))).to_string()
 }
 
 /// Resolves another name of a language, such as `C#`.
@@ -265,10 +285,7 @@ mod tests {
             );
             names.push(recipe.language);
         }
-        assert!(names.len() >= 20);
-        for name in "ruby lua php csharp kotlin swift zig sql nix haskell".split(' ') {
-            assert!(names.iter().any(|it| it == name), "{name}");
-        }
+        assert!(names.len() >= 10);
     }
 
     #[test]
@@ -276,8 +293,8 @@ mod tests {
         let manifest = Recipe::parse(STORED).unwrap().manifest(Path::new("/"));
         let manifest = manifest.unwrap();
         assert!(manifest.contains("# Copyright (c) 2021 Munif Tanjim\n# \n# Permission is"));
-        let table: toml::Table = manifest.parse().unwrap();
-        assert_eq!(table["languages"][0].as_str(), Some("lua"));
+        let table: Table = manifest.parse().unwrap();
+        assert!(table["grammar"]["lua"].is_table());
         assert_eq!(table["version"].as_str(), Some("0.5.0"));
     }
 

@@ -35,7 +35,7 @@ pub(crate) async fn run(
     output: &mut Output,
 ) -> Result<(), CliError> {
     if !context.route.is_remote() {
-        for warning in file::warnings() {
+        for warning in file::warnings().await {
             super::warn(&warning);
         }
     }

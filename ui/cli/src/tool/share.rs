@@ -112,7 +112,7 @@ pub(super) fn is_name(context: &Context, place: &OsStr) -> bool {
     let path = Path::new(place);
     let is_file = path
         .extension()
-        .is_some_and(|it| it == "js" || it == "wasm");
+        .is_some_and(|it| it == "js" || it == "wasm" || it == "toml");
     !context.route.is_remote() && path.file_name() == Some(place) && !is_file && !path.exists()
 }
 

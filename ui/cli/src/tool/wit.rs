@@ -59,7 +59,7 @@ mod tests {
         let (first, last) = (directory.join("alarms.wit"), directory.join("worlds.wit"));
         write().unwrap();
         let worlds = fs::read_to_string(&last).unwrap();
-        assert!(worlds.contains("package apex:tool@1.5.0;"));
+        assert!(worlds.contains("package apex:tool@1.6.0;"));
         fs::remove_file(&first).unwrap();
         write().unwrap();
         fs::remove_file(&first).unwrap();

@@ -1,14 +1,13 @@
 //! `apex window events`. Unless the user names a session, it covers every project.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use apex_replica::ids::{Shard, WindowId};
+use apex_replica::ids::{SessionId, Shard, WindowId};
 use apex_replica::log::SharedRecord;
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::{BufferOp, MetaOp, Op, SaveCause};
 use apex_replica::model::registry::RegistryOp;
-use apex_replica::protocol::projects::{SessionQuery, SessionUsage};
-use apex_replica::protocol::request::DaemonRequest;
+use apex_replica::protocol::projects::MAIN_SESSION;
 use apex_replica::protocol::{Hello, SessionName, Takeover};
 use apex_replica::replica::node::Node;
 use apex_replica::replica::windows;
@@ -32,7 +31,7 @@ struct EventJson {
     /// None where no window shows what it happened to.
     window: Option<u64>,
     name: String,
-    /// What was executed or looked up.
+    /// The command, or the text that was looked up.
     #[serde(skip_serializing_if = "String::is_empty")]
     text: String,
 }
@@ -65,9 +64,7 @@ pub(super) async fn run(
         if context.chosen.is_some() {
             return follow_projects(context, &sender).await;
         }
-        let following = Following::join_existing(context, COMMAND).await?;
-        let windows = windows_of(following.node());
-        follow(following, windows, &sender).await
+        follow_own(context, &sender).await
     });
 
     // The last events are printed before an error ends the command.
@@ -101,32 +98,42 @@ async fn follow_projects(context: &Context, sender: &Sender<EventJson>) -> Resul
     let first = asker.listed_sessions(context).await?.swap_remove(0);
     let existing = asker.sessions().await?;
 
-    let others = asker.follow_registry(|change, _| {
-        if let RegistryOp::SessionNew { session, label } = change
-            && *label != first.session
-        {
-            let is_new = !existing.iter().any(|info| info.id == *session);
+    let own = existing.iter().find(|info| info.label == first.session);
+    let mut followed = BTreeSet::from_iter(own.map(|info| info.id));
+    let others = asker.follow_registry(|change, known_label| {
+        let (session, label) = match change {
+            RegistryOp::SessionAssigned(session) => (*session, known_label),
+            RegistryOp::SessionNew { session, label }
+            | RegistryOp::SessionRename { session, label }
+                if label == MAIN_SESSION =>
+            {
+                (*session, MAIN_SESSION)
+            }
+            _ => return Ok(()),
+        };
+        if followed.insert(session) {
+            let is_new = !existing.iter().any(|info| info.id == session);
             let other = context.in_session(label);
-            let name = SessionName::Id(*session);
-            task::spawn_local(observe(other, name, is_new, sender.clone()));
+            task::spawn_local(observe(other, session, is_new, sender.clone()));
         }
         Ok(())
     });
-    let own = async {
-        let following = Following::join_existing(&first, COMMAND).await?;
-        let windows = windows_of(following.node());
-        follow(following, windows, sender).await
-    };
     tokio::select! {
-        ended = own => ended,
+        ended = follow_own(&first, sender) => ended,
         Err(error) = others => Err(error),
     }
 }
 
+async fn follow_own(context: &Context, sender: &Sender<EventJson>) -> Result<(), CliError> {
+    let following = Following::join_existing(context, COMMAND).await?;
+    let windows = windows_of(following.node());
+    follow(following, windows, sender).await
+}
+
 /// Follows another session until it ends. All windows of a new one are news.
-async fn observe(context: Context, session: SessionName, is_new: bool, sender: Sender<EventJson>) {
-    match join_project(&context, session).await {
-        Ok(Some(following)) => {
+async fn observe(context: Context, session: SessionId, is_new: bool, sender: Sender<EventJson>) {
+    match join_as_observer(&context, session).await {
+        Ok(following) => {
             let mut known = windows_of(following.node());
             if is_new {
                 known.clear();
@@ -134,7 +141,6 @@ async fn observe(context: Context, session: SessionName, is_new: bool, sender: S
             // The command goes on after the end of this session.
             drop(follow(following, known, &sender).await);
         }
-        Ok(None) => {}
         Err(error) => complain(&format!(
             "apex: cannot follow the session {}: {error}\n",
             context.session
@@ -142,28 +148,15 @@ async fn observe(context: Context, session: SessionName, is_new: bool, sender: S
     }
 }
 
-/// Joins a session without starting its tools, if it is that of a project.
-async fn join_project(
-    context: &Context,
-    session: SessionName,
-) -> Result<Option<Following>, CliError> {
-    let mut asker = Asker::connect(context, Missing::Untouched).await?;
-    let request = DaemonRequest::choose_session(SessionQuery {
-        path: None,
-        directory: "/".into(),
-        usage: SessionUsage::Existing,
-    });
-    let chosen = asker.ask_typed("the project lookup", request).await?;
-    if chosen.label != context.session && !chosen.others.contains(&context.session) {
-        return Ok(None);
-    }
-
+/// Joins a session without starting its tools.
+async fn join_as_observer(context: &Context, session: SessionId) -> Result<Following, CliError> {
+    let asker = Asker::connect(context, Missing::Untouched).await?;
     let hello = Hello {
-        session,
+        session: SessionName::Id(session),
         takeover: Takeover::Observe,
         ..hello(context, COMMAND, true)
     };
-    Following::join_as(asker, hello).await.map(Some)
+    Following::join_as(asker, hello).await
 }
 
 /// Sends the events of a session, whose windows in `known` are no news.

@@ -8,7 +8,7 @@ use apex_ui_model::theme::{self, Files, Location};
 
 use crate::config;
 
-pub(crate) const FILES: Files = Files::new(list, read);
+pub(crate) const FILES: Files<'static> = Files::new(list, read);
 
 const FILE_LEN_MAX: u64 = 1 << 20;
 
@@ -23,8 +23,10 @@ const HELIX_RUNTIMES: [&str; 6] = [
 ];
 
 /// Returns a warning if a setting names a theme that cannot be used on this machine.
-pub fn warning(key: &str, value: &str) -> Option<String> {
-    let loaded = (key == settings::THEME).then(|| theme::load(value, false, FILES))?;
+/// `packaged` has the name and the text of each package's theme.
+pub fn warning(key: &str, value: &str, packaged: &[(String, String)]) -> Option<String> {
+    let files = FILES.with_packaged(packaged);
+    let loaded = (key == settings::THEME).then(|| theme::load(value, false, files))?;
     loaded.err().map(|error| error.to_string())
 }
 

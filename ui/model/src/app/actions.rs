@@ -26,6 +26,7 @@ use self::row::{Row, ask, call, change, command, edit, extend, motion, select, s
 use super::connection;
 use super::settings;
 use super::sync::awaited;
+use super::tools::questions;
 use crate::app::bindings::window_keys::{CLOSE_PANEL, FILTER_ROWS};
 use crate::app::browser::menu::{self, Opener, Subject};
 use crate::app::browser::transfer;
@@ -195,7 +196,7 @@ const TABLE: &[(&str, &[Row])] = &[
             |ui, ws| ui.jumps.go(ws, false))
             .label("Go forward", "navigate forward, next location").menu("l B", "Place"),
         call("trust-question", "Alt-Shift-Y, Alt-Shift-N", "show the question about trust again",
-            |ui, ws| ui.overlays.protected.trust.reopen(ws)).reserved()
+            |ui, ws| ui.overlays.protected.asking.reopen_trust(ws)).reserved()
             .label("Ask about trust again", "workspace trust"),
         ask("answer-question", "", "open the question of a tool or a program",
             |ui, ws| ui.overlays.protected.open_announced(ws))
@@ -210,6 +211,10 @@ const TABLE: &[(&str, &[Row])] = &[
         command("previous-error", "Alt-,", "go to the previous error or location", "PrevError")
             .spare("Shift-F8, Alt-Shift-F8")
             .label("Previous problem", "previous error, previous diagnostic").menu("l p", "List"),
+        call("buttons", "Alt-*", "press a tool's button or status text",
+            |ui, ws| ui.overlays.dialogs.show_buttons(ws))
+            .label("Press a button", "code lens, codelens, click, status bar item")
+            .menu("l a", "List"),
     ]),
     ("Editing", &[
         submenu("edit-menu", "open the menu for editing", "Edit", "E", "More"),
@@ -567,7 +572,7 @@ const TABLE: &[(&str, &[Row])] = &[
             .label("Change a project setting", "workspace settings").menu(", p", "View"),
         command("trust-project", "", "let tools run the project's code", "Trust")
             .label("Trust this project", "workspace trust").menu(", T", "Tools"),
-        command("permission-requests", "", "list the tools that wait for permissions", "Grants")
+        call("permission-requests", "", "answer a tool that waits for permissions", show_requests)
             .label("Permission requests", "").menu(", g", "Tools"),
         command("open-settings", "", "open settings.toml", "Settings")
             .spare("Ctrl-,")
@@ -577,6 +582,10 @@ const TABLE: &[(&str, &[Row])] = &[
             .spare("Ctrl-Shift-X")
             .label("Install tools", "extensions, plugins, packages, marketplace, catalogue")
             .menu(", t", "Tools"),
+        command("add-language-support", "", "install the package for this file's language",
+            "Tools -offer")
+            .label("Add language support", "install language server, grammar, formatter, package")
+            .menu(", L", "Tools"),
         submenu("tools-menu", "open the menu of installed tools", "Other tools", "X", "More"),
     ]),
     ("Sessions and messages", &[
@@ -824,5 +833,13 @@ fn show_keys(ui: &mut Router, ws: &mut Workspace) -> Result {
 fn show_recent_files(ui: &mut Router, ws: &mut Workspace) -> Result {
     let items = ui.recent_files.items(ws);
     ui.overlays.dialogs.show_recent_files(ws, items);
+    Ok(())
+}
+
+fn show_requests(ui: &mut Router, ws: &mut Workspace) -> Result {
+    if ws.session.is_acme() {
+        return questions::show_grants(ws);
+    }
+    ui.overlays.protected.asking.open_request(ws);
     Ok(())
 }

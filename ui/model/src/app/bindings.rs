@@ -42,7 +42,11 @@ const PAUSE_MS: u64 = 700;
 #[derive(Debug, Default)]
 pub(crate) struct Bindings {
     pub(crate) keymap: Keymap,
-    /// The lines of `keys.toml` that were ignored.
+    /// The contents of `keys.toml`.
+    file: String,
+    /// The keymaps of packages, each with its package's name.
+    packaged: Vec<(String, String)>,
+    /// The lines of these that were ignored.
     pub(crate) problems: Vec<String>,
     /// The same for the user's snippets, which the help lists with them.
     pub(crate) snippet_problems: Vec<String>,
@@ -116,6 +120,7 @@ impl Bindings {
                 .collect(),
             mode: keymap.initial_mode().map(Into::into),
             keymap,
+            file: file.into(),
             ..Self::default()
         }
     }
@@ -141,6 +146,15 @@ impl Bindings {
         let old = std::mem::take(self);
         let had_initial_mode = old.keymap.initial_mode().is_some();
         *self = Self::new(old.keymap, file);
+        for (package, text) in &old.packaged {
+            let problems = self.keymap.load_below(text);
+            self.problems.extend(
+                problems
+                    .iter()
+                    .map(|it| format!("package {package}: {}", it.cause())),
+            );
+        }
+        self.packaged = old.packaged;
         self.tools = old.tools;
         self.snippet_problems = old.snippet_problems;
         self.key_note = old.key_note;
@@ -149,6 +163,17 @@ impl Bindings {
             None if had_initial_mode => self.mode = None,
             _ => {}
         }
+    }
+
+    /// Replaces the keymaps of packages. Returns whether they have changed.
+    pub(crate) fn set_packaged(&mut self, keymaps: Vec<(String, String)>) -> bool {
+        let has_changed = self.packaged != keymaps;
+        if has_changed {
+            self.packaged = keymaps;
+            let file = std::mem::take(&mut self.file);
+            self.reload(&file);
+        }
+        has_changed
     }
 
     /// Reads the preset and the keymaps of tools, after they or the user's bindings have changed.
@@ -166,22 +191,12 @@ impl Bindings {
     /// Drops the table after a change to the session, unless that is known not to affect it.
     /// Returns whether it did.
     pub(crate) fn outdate_table(&mut self, change: Option<&MetaOp>) -> bool {
-        let families = [
-            &records::TOOL_ACTIONS,
-            &records::TOOL_COMMANDS,
-            &records::BUNDLED_TOOL,
-        ];
         let is_affected = match change {
             Some(MetaOp::Setting { key, .. }) => {
                 records::COMMAND.parameter(key).is_some()
                     || records::LANGUAGE_COMMANDS.parameter(key).is_some()
-                    || records::TOOL_WORDS.parameter(key).is_some()
-                    || records::TOOL_STANDING.parameter(key).is_some()
+                    || records::TOOL_CARD.parameter(key).is_some()
                     || records::TOOL_STARTED.parameter(key).is_some()
-                    || records::TOOL_ROLE.parameter(key).is_some()
-                    || families
-                        .iter()
-                        .any(|family| family.parameter(key).is_some())
             }
             Some(op) => matches!(op, MetaOp::Detach { .. }),
             None => true,
@@ -897,8 +912,8 @@ pub(crate) fn tool_layer(state: &State) -> Layer {
 
     let mut all: Vec<_> = records::TOOL_KEYS.members(meta).collect();
     all.order_by_cached_key(|(tool, _)| {
-        let is_bundled = roles::is_bundled(meta, tool);
-        roles::KeyRank::new(is_bundled, !is_bundled && roles::has_roles(meta, tool))
+        let profile = roles::profile(meta, tool);
+        roles::KeyRank::new(profile.is_bundled, !profile.roles.is_empty())
     });
     for (tool, bindings) in all {
         for (name, line) in bindings {

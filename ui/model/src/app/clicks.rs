@@ -15,6 +15,7 @@ use super::intent::{Intent, Outcome};
 use super::screen::file_row;
 use super::screen::hotspots::{Hotspot, Hotspots};
 use super::target;
+use super::tools::buttons::ToolButton;
 use super::tools::rows;
 use super::workspace::Workspace;
 use super::workspace::kind::WindowKind;
@@ -39,6 +40,7 @@ pub(super) enum Hit {
     /// A window, with the first visible character if it shows a file.
     Window(WindowId, Option<u64>),
     Row(rows::Click),
+    Button(ToolButton),
     /// The pointer is on the frame of a column, or nothing has been painted.
     Layout,
 }
@@ -89,6 +91,9 @@ impl Clicks {
                         && let Some(row) = rows::Click::at(ws, mouse) =>
                 {
                     Hit::Row(row)
+                }
+                Some(Hotspot::Window(_)) if let Some(button) = ToolButton::at(ws, mouse) => {
+                    Hit::Button(button)
                 }
                 Some(&Hotspot::Window(id)) => Hit::Window(id, origin_of_file(ws, id)),
                 spot => spot.cloned().map_or(Hit::Layout, Hit::Spot),
@@ -155,6 +160,7 @@ impl Clicks {
                 }
             }
             Hit::Row(click) => Ok(Outcome::Used(contents.rows.click(ws, click, mouse)?)),
+            Hit::Button(button) => Ok(Outcome::Used(Some(Intent::RunAsIs(button.press(ws)?)))),
             Hit::Spot(spot) => Ok(Outcome::Used(activate(ws, spot, mouse))),
         }
     }

@@ -56,11 +56,12 @@ pub(super) struct Editor {
 }
 
 /// An undo step that the next edit joins, if it is of the same run and at the same position.
-#[derive(Clone, Copy, Debug)]
+#[derive(Debug)]
 struct OpenStep {
     group: GroupId,
     run: Run,
-    position: u64,
+    /// Other UIs' edits and tools' reactions move it.
+    cursor: Anchor<Span>,
 }
 
 /// A kind of edit that is undone together with its repetitions.
@@ -82,7 +83,7 @@ impl Run {
 }
 
 impl Editor {
-    pub(super) const fn end_undo_step(&mut self) {
+    pub(super) fn end_undo_step(&mut self) {
         self.undo_step = None;
     }
 
@@ -104,7 +105,7 @@ impl Editor {
     }
 
     /// Forgets the current run of typing.
-    pub(super) const fn reset(&mut self) {
+    pub(super) fn reset(&mut self) {
         self.undo_step = None;
         self.typed_from = None;
     }
@@ -204,11 +205,8 @@ impl Editor {
         let primary = step.after.primary();
         self.undo_step = Run::of(edit)
             .filter(|_| *edit != Edit::Newline && primary.is_empty())
-            .map(|run| OpenStep {
-                group,
-                run,
-                position: primary.head,
-            });
+            .zip(ws.anchor(view, primary.span(), Gravity::Inward))
+            .map(|(run, cursor)| OpenStep { group, run, cursor });
         // Undo and Redo would select the text that they bring back, for the next key to replace.
         // That is acme's way, but only for a plain edit at one selection.
         let is_plain = step.before.len() == 1 && !matches!(edit, Edit::Change(_));
@@ -341,19 +339,18 @@ impl Editor {
         if let Some(held) = self.held_group(ws, view) {
             return held;
         }
-        let is_continued = |step: &OpenStep| {
+        let is_continued = |step: &&OpenStep| {
             let Some((id, buffer, _)) = ws.text(view) else {
                 return false;
             };
-            // A tool's or script's edit ends the step. Tags have no undo history.
+            // A tool's edit ends the step, unless it has joined it. Tags have no undo history.
             let is_latest = buffer.undo_group().is_none_or(|id| id == step.group);
             // Another UI could not redo a group that it has undone after this one.
             buffer.redo_group().is_none()
-                && dot.is_empty()
-                && (is_latest && dot.q0 == step.position
-                    || undo::continues_group(ws.node(), id, step.group, dot.q0))
+                && step.cursor.get(ws.node()) == dot
+                && (is_latest || undo::is_last_own_group(ws.node(), id, step.group))
         };
-        let open = self.undo_step.filter(is_continued);
+        let open = self.undo_step.as_ref().filter(is_continued);
         open.map_or_else(|| ws.node_mut().new_group(), |step| step.group)
     }
 

@@ -14,8 +14,8 @@ use crate::input::{Edit, Input};
 pub(crate) enum Intent {
     Edit(ViewId, Edit),
     Run(Invocation),
-    /// Runs a command that the user has just consented to.
-    Approved(Invocation),
+    /// Like `Run`, but a request for quick fixes goes straight to its tool.
+    RunAsIs(Invocation),
     /// Runs a step that the user has chosen in a question, which may discard what that warned of.
     Confirmed(Invocation),
     /// Runs the only command, or else asks which one.

@@ -5,6 +5,7 @@ mod detour;
 mod events;
 mod held;
 mod messages;
+mod packages;
 mod parts;
 mod playing;
 mod reports;
@@ -671,15 +672,11 @@ impl Router {
             Intent::Run(Invocation::Look { view, at }) if self.help.has_link(view, at.q0) => {
                 self.help.follow(ws, &self.bindings, view, at.q0)?;
             }
-            Intent::Run(invocation) => self.run(ws, invocation)?,
+            Intent::Run(invocation) => self.run_or_list_fixes(ws, invocation)?,
+            Intent::RunAsIs(invocation) => self.run(ws, invocation)?,
             Intent::Confirmed(invocation) => {
                 self.gate.acknowledge(ws, &self.bindings);
-                self.run(ws, invocation)?;
-            }
-            Intent::Approved(invocation) => {
-                self.gate.acknowledge(ws, &self.bindings);
-                ws.clear_message();
-                self.commands.engine.approve();
+                self.commands.engine.approve(&invocation);
                 self.run(ws, invocation)?;
             }
             Intent::Choose(commands) => {
@@ -696,7 +693,7 @@ impl Router {
                 self.macros
                     .record(ws, Step::Input(Input::command(line.clone())), None);
                 let view = ws.command_view();
-                self.run(ws, Invocation::Command { view, text: line })?;
+                self.run_or_list_fixes(ws, Invocation::Command { view, text: line })?;
             }
             Intent::Ex(line) => self.keys().submit_ex(ws, line)?,
             Intent::Searched(is_accepted) => self.keys().after_search(ws, is_accepted)?,
@@ -710,6 +707,15 @@ impl Router {
             }
         }
         Ok(())
+    }
+
+    /// Runs a command, unless it asks for quick fixes where tools have put some.
+    fn run_or_list_fixes(&mut self, ws: &mut Workspace, invocation: Invocation) -> Result {
+        let has_listed = self.overlays.dialogs.show_quick_fixes(ws, &invocation);
+        if has_listed {
+            return Ok(());
+        }
+        self.run(ws, invocation)
     }
 
     /// Like [`Self::route`], for an intent that follows from a message instead of an input.

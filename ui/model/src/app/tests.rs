@@ -84,10 +84,12 @@ use apex_replica::ids::{
     BufferId, ConnectionId, Incarnation, ProcessId, SERVER, Secret, SessionId, Shard, ViewId,
     WindowId,
 };
+use apex_replica::model::card::ToolCard;
 use apex_replica::model::entry::BufferKind;
 use apex_replica::model::entry::{ApplyLimits, BufferOp, MetaOp, Saved};
 use apex_replica::model::format::{EOL, Eol, EolCounts};
 use apex_replica::model::proposal::Change;
+use apex_replica::model::records::TOOL_CARD;
 use apex_replica::protocol::request::{
     DaemonRequest, FileRequest, ProcessRequest, Request, Save, TerminalRequest,
 };
@@ -913,6 +915,24 @@ impl World {
 
     fn use_acme_preset(&mut self) {
         self.set("preset", "acme");
+    }
+
+    /// Changes a tool's card, as the daemon would.
+    fn describe<'a>(&mut self, tool: &str, change: impl FnOnce(&mut ToolCard<'a>)) {
+        let record = TOOL_CARD.at(tool);
+        let settings = Box::leak(Box::new(
+            self.authority.node().state().meta().settings.clone(),
+        ));
+        let mut card = record.get(settings).unwrap_or_default();
+        change(&mut card);
+        let op = record.set(card).into();
+        self.authority.node_mut().append_meta(op).unwrap();
+        self.pass(0);
+    }
+
+    fn declare_commands(&mut self, tool: &str, table: &str) {
+        let declarations = apex_config::commands::parse(&table.parse().unwrap()).unwrap();
+        self.describe(tool, |card| card.declarations = declarations);
     }
 
     fn set(&mut self, key: &str, value: &str) {

@@ -1,5 +1,6 @@
 //! What the session's settings say about tools' overlays, and how to reach them.
 
+pub(super) mod buttons;
 pub(super) mod channel;
 pub(super) mod consoles;
 pub(super) mod gutter;
@@ -13,22 +14,22 @@ pub(super) mod segments;
 pub(super) mod suggestions;
 pub(super) mod viewports;
 
-use apex_commands::exec::absence::{Absence, is_capitalized, is_ready, will_offer};
+use apex_commands::exec::readiness::{is_ready, will_offer};
+use apex_commands::exec::route::{self, Route, declared, is_capitalized};
 use apex_commands::exec::search::{is_word, run_at};
 use apex_commands::exec::{self, Invocation};
 use apex_config::bundled;
-use apex_config::commands::{self, Effect};
 use apex_replica::ids::{AttachmentId, ViewId};
+use apex_replica::model::card::{CommandEffect, Occasion};
 use apex_replica::model::records::Family;
 use apex_replica::model::reserved::is_reserved;
 use apex_replica::model::state::State;
-use apex_replica::model::tool::{Standing, ToolRole};
+use apex_replica::model::tool::ToolRole;
 use apex_replica::model::{preset, records};
 use apex_replica::protocol::channel::ToTool;
 use apex_replica::protocol::overlay::Event;
 use apex_replica::replica::private::is_private_name;
 use apex_replica::sam::address::user as address;
-use apex_replica::settings::claims;
 use apex_replica::settings::roles::{self, Site};
 use apex_replica::text::name::split;
 
@@ -55,10 +56,10 @@ pub(super) fn name(ws: &Workspace, tool: AttachmentId) -> &str {
 /// Returns the mark in the frame of a tool's overlays, which tells them from apex's own.
 /// A bundled tool is part of apex, and has none.
 pub(super) fn badge(ws: &Workspace, name: &str) -> String {
-    match records::BUNDLED_TOOL.at(name).get(ws.state().meta()) {
-        Some(_) => String::new(),
-        None => format!("via {name}"),
+    if roles::is_bundled(ws.state().meta(), name) {
+        return String::new();
     }
+    format!("via {name}")
 }
 
 /// Returns whether a tool's keymaps and actions may apply in a view: a body that is neither private
@@ -74,8 +75,8 @@ pub(super) fn is_open_to(ws: &Workspace, view: ViewId, tool: AttachmentId) -> bo
 }
 
 /// Returns a tool's command for an occasion, if this UI can run it now.
-pub(super) fn command_on(ws: &Workspace, tool: &str, occasion: &str) -> Option<String> {
-    commands::on(ws.state().meta(), tool, occasion).filter(|_| ws.session.is_live())
+pub(super) fn command_on(ws: &Workspace, tool: &str, occasion: Occasion) -> Option<String> {
+    declared::on(ws.state().meta(), tool, occasion).filter(|_| ws.session.is_live())
 }
 
 /// Interprets the value of a setting that allows unrequested help, such as completions.
@@ -104,17 +105,23 @@ pub(super) fn providers(ws: &Workspace, family: &Family<str, str>) -> Vec<Attach
         .collect()
 }
 
-/// Returns the tool that a command is for, if that cannot take it now. Such a command waits or
-/// fails, and never reaches the shell.
-pub(super) fn absent_tool<'a>(state: &'a State, name: &str, view: ViewId) -> Option<Absence<'a>> {
-    exec::absent_tool(state, name, view).or_else(|| {
-        let tool = presumed_tool(state, name)?;
-        // Otherwise it may be on its way, as it is while the bundled tools are being built.
-        let is_installed = records::TOOL_STANDING.at(tool).get(state.meta()).is_some();
-        let refusal =
-            is_installed.then(|| format!("no tool has the command {name}; see `apex tools`"));
-        Some(Absence { tool, refusal })
-    })
+/// Returns where a command goes that the user has given. Unlike a script's, one that a key or a
+/// bundled tool is known for waits or fails, and never reaches the shell.
+pub(super) fn route<'a>(state: &'a State, name: &str, view: ViewId) -> Route<'a> {
+    let route = route::resolve(state, name, view);
+    if route != Route::Shell {
+        return route;
+    }
+    let Some(tool) = presumed_tool(state, name) else {
+        return route;
+    };
+
+    // It may be on its way, as it is while the bundled tools are being built.
+    if roles::profile(state.meta(), tool).standing.is_none() {
+        return Route::Wait(tool);
+    }
+    let reason = format!("no tool has the command {name}; see `apex tools`");
+    Route::Refuse { tool, reason }
 }
 
 /// Guesses the tool of a command that nobody offers, from keys and from the bundled tools, which
@@ -123,16 +130,11 @@ fn presumed_tool<'a>(state: &'a State, name: &str) -> Option<&'a str> {
     if !is_capitalized(name) || exec::find(name).is_some() || state.meta().tool_of(name).is_some() {
         return None;
     }
+
+    let runs_it = |(_, line): &(&str, &str)| line.split(' ').next() == Some(name);
     records::TOOL_KEYS
         .members(state.meta())
-        .find_map(|(tool, bindings)| {
-            let mut commands = bindings
-                .iter()
-                .map(|(_, command)| command.split(' ').next());
-            commands
-                .any(|command| command == Some(name))
-                .then_some(tool)
-        })
+        .find_map(|(tool, keys)| keys.iter().any(runs_it).then_some(tool))
         // Users of acme may have scripts with these names.
         .or_else(|| bundled::owner(name).filter(|_| !preset::is_acme(state)))
 }
@@ -167,7 +169,7 @@ pub(super) fn input_for_key(state: &State, tool: &str, line: &str) -> Option<Inp
 pub(super) fn command_for_unbound(ws: &Workspace, input: &Input) -> Option<Intent> {
     let Input::Key(key) = input else { return None };
     let (_, name) = bundled::keys().find(|(it, _)| Key::parse(it) == Ok(key.canonical()))?;
-    absent_tool(ws.state(), name, ws.command_view())?;
+    route(ws.state(), name, ws.command_view()).absent_tool()?;
     Some(Intent::command(ws.command_view(), name))
 }
 
@@ -219,9 +221,9 @@ pub(super) const fn view_of(invocation: &Invocation) -> Option<ViewId> {
 /// Returns the command that a Ctrl-click runs.
 pub(super) fn definition_command(ws: &Workspace) -> String {
     let site = Site::of_view(ws.state(), ws.command_view());
-    let mut all = commands::offered(ws.state().meta());
-    let found =
-        all.find(|(tool, _, it)| it.effect == Some(Effect::Definition) && !site.excludes(tool));
+    let mut all = declared::offered(ws.state().meta());
+    let found = all
+        .find(|(tool, _, it)| it.effect == Some(CommandEffect::Definition) && !site.excludes(tool));
     found.map_or_else(|| ToolRole::Code.commands()[0].into(), |(_, name, _)| name)
 }
 
@@ -245,12 +247,7 @@ impl ToolCommand {
     }
 
     pub(super) fn of_line(ws: &Workspace, view: ViewId, line: &str) -> Option<Self> {
-        let word = line
-            .split_whitespace()
-            .next()
-            .filter(|it| !exec::is_reserved(it))?;
-        let absent = absent_tool(ws.state(), word, view).map(|it| it.tool);
-        let tool = absent.or_else(|| claims::command_tool(ws.state(), word, view))?;
+        let tool = route(ws.state(), line.split_whitespace().next()?, view).tool()?;
         Some(Self {
             tool: tool.into(),
             line: line.trim().into(),
@@ -272,7 +269,7 @@ impl ToolCommand {
 
     /// Returns whether later keys are meant for the place that the command goes to.
     pub(super) fn jumps(&self, ws: &Workspace) -> bool {
-        self.effect(ws).is_some() && !self.is_bare(ws, Effect::Menu)
+        self.effect(ws).is_some() && !self.is_bare(ws, CommandEffect::Menu)
     }
 
     /// Returns what the keys after it are meant for. A tool that is not bundled may be about to ask
@@ -280,7 +277,7 @@ impl ToolCommand {
     pub(super) fn target(&self, ws: &Workspace) -> Target {
         let is_bundled = self.is_bundled(ws);
         let has_dialog = self.opens_dialog(ws);
-        if self.is_bare(ws, Effect::Menu) || has_dialog && !is_bundled {
+        if self.is_bare(ws, CommandEffect::Menu) || has_dialog && !is_bundled {
             return Target::program();
         }
         if has_dialog || self.jumps(ws) {
@@ -294,31 +291,27 @@ impl ToolCommand {
     }
 
     pub(super) fn is_bundled(&self, ws: &Workspace) -> bool {
-        let meta = ws.state().meta();
+        let profile = roles::profile(ws.state().meta(), &self.tool);
         // A tool that runs under a bundled one's name may be the user's.
-        let is_enabled = matches!(
-            records::TOOL_STANDING.at(&self.tool).get(meta),
-            Some(Standing::Enabled { .. })
-        );
-        roles::is_bundled(meta, &self.tool)
-            || !is_enabled && bundled::owner(self.name()) == Some(&self.tool)
+        profile.is_bundled
+            || !profile.is_enabled() && bundled::owner(self.name()) == Some(&self.tool)
     }
 
     /// Returns whether going somewhere is all that it does. With arguments, it may do other work.
     pub(super) fn only_jumps(&self, ws: &Workspace) -> bool {
-        self.is_bare(ws, Effect::Jump) || self.is_bare(ws, Effect::Definition)
+        self.is_bare(ws, CommandEffect::Jump) || self.is_bare(ws, CommandEffect::Definition)
     }
 
     pub(super) fn is_motion(&self, ws: &Workspace) -> bool {
-        self.effect(ws) == Some(Effect::Motion)
+        self.effect(ws) == Some(CommandEffect::Motion)
     }
 
-    fn effect(&self, ws: &Workspace) -> Option<Effect> {
+    fn effect(&self, ws: &Workspace) -> Option<CommandEffect> {
         bundled::effect(ws.state().meta(), &self.tool, self.name())
     }
 
     /// Returns whether it has this effect and no arguments.
-    fn is_bare(&self, ws: &Workspace, effect: Effect) -> bool {
+    fn is_bare(&self, ws: &Workspace, effect: CommandEffect) -> bool {
         self.line == self.name() && self.effect(ws) == Some(effect)
     }
 
@@ -337,13 +330,13 @@ pub(super) fn closes_panel(ws: &Workspace, invocation: &Invocation) -> bool {
     let dock = body.and_then(|view| ws.state().dock_of(view));
     dock.is_some_and(|dock| {
         ToolCommand::of(ws, invocation)
-            .is_some_and(|it| it.is_bare(ws, Effect::Panel) && it.tool == dock.tool)
+            .is_some_and(|it| it.is_bare(ws, CommandEffect::Panel) && it.tool == dock.tool)
     })
 }
 
 /// Returns whether an invocation opens a tool's menu.
 pub(super) fn opens_menu(ws: &Workspace, invocation: &Invocation) -> bool {
-    ToolCommand::of(ws, invocation).is_some_and(|it| it.is_bare(ws, Effect::Menu))
+    ToolCommand::of(ws, invocation).is_some_and(|it| it.is_bare(ws, CommandEffect::Menu))
 }
 
 /// Returns whether a text, or any word of it, is the name of a private file.

@@ -1,8 +1,8 @@
 //! Keymaps: tables from sequences of keys to inputs.
 //!
-//! A keymap is a stack of layers: the keymaps of tools, the current mode, the user's bindings, the
-//! defaults, the keys in tools' manifests, and the spare keys. The first layer that knows a
-//! sequence decides what it does.
+//! A keymap is a stack of layers: the keymaps of tools, the current mode, the user's bindings,
+//! those of packages, the defaults, the keys in tools' manifests, and the spare keys. The first
+//! layer that knows a sequence decides what it does.
 
 mod file;
 mod layer;
@@ -92,14 +92,32 @@ impl Keymap {
 
     /// Reads the contents of `keys.toml`. Returns the lines that it had to ignore.
     pub fn load(&mut self, text: &str) -> Vec<Problem> {
+        let (layers, problems) = self.parse(text);
+        self.vim = vim::BuiltIn::new(layers.leader);
+        self.user = layers;
+        problems
+    }
+
+    /// Adds a package's bindings below those that are loaded. Returns the lines that it ignores.
+    pub(crate) fn load_below(&mut self, text: &str) -> Vec<Problem> {
+        let (lower, problems) = self.parse(text);
+        let user = &mut self.user;
+        for (own, lower) in [
+            (&mut user.editor, lower.editor),
+            (&mut user.terminal, lower.terminal),
+        ] {
+            let free = Vec::from_iter(lower.iter().filter(|it| !own.hides(it)).cloned());
+            own.extend(free);
+        }
+        problems
+    }
+
+    fn parse(&self, text: &str) -> (file::Layers, Vec<Problem>) {
         // A file means the same with either preset, and as it did before they differed.
         let mut defaults = self.acme.editor.clone();
         let standard = self.standard.editor.iter().chain(self.spare.iter());
         defaults.extend(standard.filter(|it| !self.acme.editor.hides(it)).cloned());
-        let (layers, problems) = file::parse(text, &self.actions, &defaults);
-        self.vim = vim::BuiltIn::new(layers.leader);
-        self.user = layers;
-        problems
+        file::parse(text, &self.actions, &defaults)
     }
 
     /// Returns every action, group by group.

@@ -23,7 +23,7 @@ mod unwrapped;
 
 use apex_replica::text::Text;
 
-pub(crate) use self::decor::{Compared, Decor, Inlay, Virtual};
+pub(crate) use self::decor::{BUTTONS_ABOVE, Compared, Decor, Inlay, Virtual};
 pub(crate) use self::decorated::DecoratedRow;
 pub(crate) use self::flow::{Flow, Wrap};
 pub(crate) use self::page::Top;

@@ -7,13 +7,33 @@
 //! | 3 | The same with the byte 3, and the session's id and an update of a draft |
 
 use apex_replica::bytes::Bytes;
-use apex_replica::ids::{BufferId, Seq, SessionId};
+use apex_replica::ids::{AttachmentId, BufferId, Epoch, GroupId, Seq, SessionId};
+use apex_replica::model::entry::{BufferOp, Entry, Op};
 use apex_replica::replica::draft::stored::Update;
+use apex_replica::stored::encode_entry;
+use apex_replica::text::edit::Splice;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 const VERSION: u8 = 2;
 const DRAFT_VERSION: u8 = 3;
+
+// Versions 1 and 2 have no field for the kind of a frame, so numbers that no log or session reaches
+// stand for the kinds of loose text. They are stored, and only this module knows them.
+const LOOSE_SEQ: Seq = Seq::new(u64::MAX);
+const STRANDED_ID: BufferId = BufferId::new(u64::MAX);
+const WAITING_SAVES_ID: BufferId = BufferId::new(u64::MAX - 1);
+
+/// A text that is in no log and in no draft. It is stored as edits to a text that began empty.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Loose {
+    /// It waits for its turn in this buffer.
+    Queued(BufferId),
+    /// It was typed for a target that has not been reached.
+    Stranded,
+    /// It names the files whose saves wait for the connection, each before a NUL.
+    WaitingSaves,
+}
 
 /// A log entry, with what is needed to recover its text without the session.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -31,6 +51,47 @@ pub struct Frame {
 }
 
 impl Frame {
+    /// Returns the frame for a change of a loose text.
+    pub(super) fn of_loose(
+        session: SessionId,
+        author: AttachmentId,
+        loose: Loose,
+        name: &str,
+        splice: Splice,
+    ) -> Self {
+        let entry = Entry {
+            seq: LOOSE_SEQ,
+            attachment: author,
+            epoch: Epoch::default(),
+            origin: None,
+            op: Op::Buffer(BufferOp::Edit {
+                splices: splice.into(),
+                group: Some(GroupId::default()),
+                dot: None,
+            }),
+        };
+        Self {
+            session,
+            buffer: match loose {
+                Loose::Queued(buffer) => buffer,
+                Loose::Stranded => STRANDED_ID,
+                Loose::WaitingSaves => WAITING_SAVES_ID,
+            },
+            name: name.into(),
+            seq: LOOSE_SEQ,
+            entry: encode_entry(&entry),
+        }
+    }
+
+    /// Returns the loose text that it changes, or `None` for an entry of a buffer's log.
+    pub(super) fn loose(&self) -> Option<Loose> {
+        (self.seq == LOOSE_SEQ).then_some(match self.buffer {
+            STRANDED_ID => Loose::Stranded,
+            WAITING_SAVES_ID => Loose::WaitingSaves,
+            buffer => Loose::Queued(buffer),
+        })
+    }
+
     /// Returns the bytes to append to the file, including the terminator.
     #[must_use]
     pub fn encode(&self) -> Vec<u8> {

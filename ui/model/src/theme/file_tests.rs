@@ -69,7 +69,7 @@ const TEXTS: [(&str, &str); 17] = [
     ),
 ];
 
-const FILES: Files = Files::new(
+const FILES: Files<'static> = Files::new(
     || {
         let location = |path: &str| Location::new(path, !path.starts_with("apex/"));
         TEXTS

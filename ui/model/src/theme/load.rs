@@ -17,7 +17,7 @@ enum Layer {
 ///
 /// # Errors
 /// The theme does not exist, cannot be read or has a mistake.
-pub fn load(name: &str, is_light: bool, files: Files) -> Result<Scheme, ThemeError> {
+pub fn load(name: &str, is_light: bool, files: Files<'_>) -> Result<Scheme, ThemeError> {
     let own = layers(chain(name, is_light, files)?)?;
     // Every theme has a base, so selections and tags stay visible.
     let has_light_base = match own.first() {
@@ -48,7 +48,7 @@ pub fn load(name: &str, is_light: bool, files: Files) -> Result<Scheme, ThemeErr
 }
 
 /// Returns a theme and then its ancestors.
-fn chain(name: &str, is_light: bool, files: Files) -> Result<Vec<Found>, ThemeError> {
+fn chain(name: &str, is_light: bool, files: Files<'_>) -> Result<Vec<Found>, ThemeError> {
     let mut finder = Finder::new(files);
     let mut found = vec![finder.find(name)?];
     if let Some(Found::Text(first)) = found.first()

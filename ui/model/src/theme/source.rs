@@ -1,7 +1,7 @@
 //! Finds a theme by its name, and lists the themes that can be found.
 //!
-//! The order is: apex's built-in themes, files, then the bundled third-party themes. Bundling
-//! another theme therefore never replaces a user's file.
+//! The order is: apex's built-in themes, files, packages, then the bundled third-party themes.
+//! Bundling or installing another theme therefore never replaces a user's file.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -42,21 +42,42 @@ const HELIX_KEYS: &str = "attribute comment constant constructor diagnostic diff
     hint info keyword label markup namespace operator punctuation rainbow special string tag type \
     ui variable warning";
 
-/// Access to the theme files on the user's machine.
+/// Access to the theme files on the user's machine, and to those of a session's packages.
 #[derive(Clone, Copy, Debug)]
-pub struct Files {
+pub struct Files<'a> {
     list: fn() -> Vec<Location>,
     read: fn(&str) -> io::Result<String>,
+    /// The name and the text of each.
+    packaged: &'a [(String, String)],
 }
 
-impl Files {
+impl<'a> Files<'a> {
     /// For a front end without files.
     pub const NONE: Self = Self::new(Vec::new, |_| Err(io::ErrorKind::NotFound.into()));
 
     /// `list` returns the preferred file of each name first. `read` is given one of their paths.
     #[must_use]
     pub const fn new(list: fn() -> Vec<Location>, read: fn(&str) -> io::Result<String>) -> Self {
-        Self { list, read }
+        Self {
+            list,
+            read,
+            packaged: &[],
+        }
+    }
+
+    #[must_use]
+    pub const fn with_packaged(self, packaged: &'a [(String, String)]) -> Self {
+        Self { packaged, ..self }
+    }
+
+    fn locations(self) -> Vec<Location> {
+        let packaged = self.packaged.iter().map(|(name, text)| Location {
+            name: name.clone(),
+            path: format!("{name}.toml"),
+            is_helix: false,
+            text: Some(text.clone()),
+        });
+        (self.list)().into_iter().chain(packaged).collect()
     }
 
     /// Returns the name and a short description of each theme: apex's own, then the user's files
@@ -64,7 +85,7 @@ impl Files {
     pub(crate) fn themes(self) -> Vec<(String, String)> {
         let mut seen = BTreeSet::new();
         seen.extend(BUILT_IN.map(|(name, ..)| name.to_owned()));
-        let mut files = (self.list)();
+        let mut files = self.locations();
         files.retain(|file| seen.insert(file.name.clone()));
         files.order_by(|a, b| a.name.cmp(&b.name));
         let (helix, own): (Vec<_>, Vec<_>) = files.into_iter().partition(|file| file.is_helix);
@@ -75,7 +96,14 @@ impl Files {
             .map(|theme| (theme.name.to_owned(), theme.credit.to_owned()));
         built_in
             .into_iter()
-            .chain(own.into_iter().map(|file| (file.name, "your file".into())))
+            .chain(own.into_iter().map(|file| {
+                let origin = if file.text.is_some() {
+                    "from a package"
+                } else {
+                    "your file"
+                };
+                (file.name, origin.into())
+            }))
             .chain(bundled)
             .chain(
                 helix
@@ -92,6 +120,8 @@ pub struct Location {
     name: String,
     path: String,
     is_helix: bool,
+    /// The contents, if a package has it.
+    text: Option<String>,
 }
 
 impl Location {
@@ -104,6 +134,7 @@ impl Location {
             name: name.into(),
             path: path.into(),
             is_helix,
+            text: None,
         })
     }
 
@@ -186,15 +217,15 @@ pub(super) enum Found {
 /// Finds the themes of one chain of `inherits`. It finds each file only once, so a file can
 /// inherit from the theme that it hides.
 #[derive(Debug)]
-pub(super) struct Finder {
-    files: Files,
+pub(super) struct Finder<'a> {
+    files: Files<'a>,
     /// `None` until a file is needed, so the default theme reads no directory.
     unused: Option<Vec<Location>>,
     used: Vec<Location>,
 }
 
-impl Finder {
-    pub(super) const fn new(files: Files) -> Self {
+impl<'a> Finder<'a> {
+    pub(super) const fn new(files: Files<'a>) -> Self {
         Self {
             files,
             unused: None,
@@ -234,12 +265,16 @@ impl Finder {
     }
 
     fn file(&mut self, name: &str) -> Result<Option<Source>, ThemeError> {
-        let unused = self.unused.get_or_insert_with(self.files.list);
+        let unused = self.unused.get_or_insert_with(|| self.files.locations());
         let Some(index) = unused.iter().position(|file| file.name == name) else {
             return Ok(None);
         };
         let file = unused.remove(index);
-        let text = (self.files.read)(&file.path).map_err(|cause| ThemeError::Read {
+        let text = file
+            .text
+            .clone()
+            .map_or_else(|| (self.files.read)(&file.path), Ok);
+        let text = text.map_err(|cause| ThemeError::Read {
             file: file.label(),
             cause,
         })?;

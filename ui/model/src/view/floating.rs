@@ -1,6 +1,6 @@
 //! Framed boxes on top of the windows. Text is always clipped to its box and never interpreted.
 
-pub(crate) mod choice;
+pub(crate) mod banner;
 pub(crate) mod cursor;
 pub(crate) mod dialog;
 pub(crate) mod field;

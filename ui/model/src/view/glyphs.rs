@@ -5,6 +5,7 @@ use unicode_width::UnicodeWidthChar as _;
 
 use super::grid::Grid;
 use crate::layout::Rect;
+use crate::layout::buttons::PlacedButton;
 use crate::layout::wrap::{Flow, Glyph, Inlay, Shown, Virtual, virtual_glyphs};
 use crate::theme::Role;
 use crate::theme::scheme::SHADED_ROW;
@@ -62,6 +63,16 @@ pub(super) fn line(grid: &mut Grid, place: Rect, line: Virtual<'_>, flow: Flow<'
     };
     grid.fill(place, role);
     text(grid, place, line.text, cut, role);
+}
+
+/// Paints buttons into the free cells of a row, and returns the cells after them.
+pub(super) fn buttons(grid: &mut Grid, all: &[PlacedButton<'_>], free: Rect, below: Role) -> Rect {
+    for button in all {
+        let role = virtual_role(grid, below, button.style);
+        note(grid, button.area, &button.text, role);
+    }
+    let end = all.last().map_or(free.x, |button| button.area.right());
+    free.indented(end.saturating_sub(free.x))
 }
 
 /// Paints text from the start of `at`, and returns the cells that it takes.

@@ -18,9 +18,9 @@ use super::preferences::{Numbers, Preferences};
 use super::roles::{Marks, Roles};
 use super::scene::{Caret, Extras, Scene, Sweep, spans_of};
 use super::{changes, covers, glyphs, guides, metrics};
-use crate::layout::Rect;
 use crate::layout::differences::other;
 use crate::layout::wrap::{Compared, Decor, DecoratedRow, Flow, Glyph, Pin, Row, Shown, Top};
+use crate::layout::{Rect, buttons};
 use crate::theme::{Mark, Role, Surface};
 
 /// Everything that the cells of a view depend on, apart from what the whole frame depends on.
@@ -147,12 +147,16 @@ impl<'a> TextView<'a> {
             }
             painted.shown.q1 = row.end;
             grid.fill(self.across(at.y..at.y + 1), roles.plain);
-            if let Some(line) = line {
+            let buttons = buttons::in_row(flow.decor, text, (row, line), at);
+            if !buttons.is_empty() && line.is_some() {
+                glyphs::buttons(grid, &buttons, at, roles.plain);
+            } else if let Some(line) = line {
                 other_rows.extend(line.other_row.map(|start| (at.y, start)));
                 glyphs::line(grid, at, line, flow);
             } else {
                 roles.start_row(self.buffer, row.visible());
                 let rest = paint_row(grid, at, row, flow, &mut roles);
+                let rest = glyphs::buttons(grid, &buttons, rest, roles.base);
                 guides::whitespace(grid, at, text, row, preferences.whitespace);
                 covers::paint(grid, at, text, row, flow);
                 let peers = self.peers().filter(|it| it.mark(grid, at, row, flow));

@@ -149,6 +149,10 @@ fn a_change_of_code_reruns_the_areas_that_are_about_it() {
             "core/src/a.rs core/src/build/a.rs config/src/a.rs",
             &format!("core, {SESSIONS}, {TOOLS}"),
         ),
+        (
+            "plugins/lexer/src/a.rs",
+            &format!("core, {SESSIONS}, {TOOLS}, tools' libraries"),
+        ),
         ("tests/src/a.rs", &format!("{SESSIONS}, {TOOLS}")),
     ] {
         assert_reruns(&checkout, paths, areas);

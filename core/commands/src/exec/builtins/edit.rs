@@ -30,13 +30,14 @@ use self::exit_status::OnFailure;
 use self::script::{Again, Script};
 use super::shell::{self, Variables};
 use super::{files, tools};
-use crate::exec::absence::{Absence, after_removal};
 use crate::exec::call::Call;
 use crate::exec::context::{Applied, Context, Purpose, Reading, Reply};
 use crate::exec::effect::Effect;
 use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
+use crate::exec::lookup::{Route, resolve_external};
 use crate::exec::path::{expand_home, home, join};
+use crate::exec::readiness::after_removal;
 use crate::sam::{Command, CommandError, Source};
 
 pub(crate) fn edit(cx: &mut Context<'_>, call: &Call) -> Result {
@@ -289,17 +290,20 @@ fn advance(cx: &mut Context<'_>, script: &mut Script) -> Result<Next> {
         requests::serve_next(cx, script);
         return Ok(Next::Replies);
     }
-    if let Some((word, view)) = script.next_pipe()
-        && let Some(absence) = Absence::of(cx.env.state(), word, view)
-    {
-        return match absence.is_temporary() && !cx.env.is_offline() {
-            true => Ok(Next::Tool {
-                tool: absence.tool.into(),
+    if let Some((word, view)) = script.next_pipe() {
+        let route = resolve_external(cx.env.state(), word, view);
+        if let Route::Wait(tool) = route
+            && !cx.env.is_offline()
+        {
+            return Ok(Next::Tool {
+                tool: tool.into(),
                 word: word.into(),
                 view,
-            }),
-            false => Err(Error::logged(absence.into_error())),
-        };
+            });
+        }
+        if let Some(error) = route.error() {
+            return Err(Error::logged(error));
+        }
     }
     if let Some(source) = script.next_source() {
         return Ok(Next::Fetch(source.clone()));
@@ -337,8 +341,7 @@ fn await_tool(
     view: ViewId,
 ) -> Result {
     let is_settled = move |env: &Env<'_>| {
-        let absence = Absence::of(env.state(), &word, view);
-        env.is_offline() || !absence.is_some_and(|it| it.is_temporary())
+        env.is_offline() || !matches!(resolve_external(env.state(), &word, view), Route::Wait(_))
     };
     cx.until(None, is_settled, move |cx| {
         if let Some((word, _)) = script.next_pipe()

@@ -6,7 +6,7 @@ use alloc::vec;
 use alloc::vec::Vec;
 
 use apex_replica::ids::ViewId;
-use apex_replica::model::records::ADDED_FOLDERS;
+use apex_replica::model::records::{ADDED_FOLDERS, Setting};
 use apex_replica::model::state::State;
 use apex_replica::protocol::request::DaemonRequest;
 use apex_replica::protocol::shell::Project;
@@ -40,9 +40,13 @@ fn add_root(cx: &mut Context<'_>, root: &str) -> Result {
     let mut folders = cx.env.state().added_folders();
     folders.push(root);
     let setting = ADDED_FOLDERS.set(folders);
+    store(cx, setting, &format!("added {root} to the project"))
+}
+
+fn store(cx: &mut Context<'_>, folders: Setting, report: &str) -> Result {
     let (top, _) = cx.env.buffer(ViewId::Top)?;
-    cx.env.node_mut().append_buffer(top, setting.into())?;
-    cx.say(&format!("added {root} to the project"));
+    cx.env.node_mut().append_buffer(top, folders.into())?;
+    cx.say(report);
     Ok(())
 }
 
@@ -81,10 +85,7 @@ pub(crate) fn forget(cx: &mut Context<'_>, call: &Call) -> Result {
 
             let report = format!("took {} out of the project", folders.remove(index));
             let setting = ADDED_FOLDERS.set(folders);
-            let (top, _) = cx.env.buffer(ViewId::Top)?;
-            cx.env.node_mut().append_buffer(top, setting.into())?;
-            cx.say(&report);
-            Ok(())
+            store(cx, setting, &report)
         })
     })
 }

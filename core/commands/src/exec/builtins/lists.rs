@@ -7,12 +7,12 @@ use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
 use apex_replica::ids::{BufferId, Shard, ViewId};
-use apex_replica::model::comparison::Row;
 use apex_replica::model::entry::{BufferKind, BufferOp};
-use apex_replica::model::panel::{self, Check, Dock, Expander, Side};
+use apex_replica::model::panel::{self, COLUMN_SEPARATOR, Check, Dock, Side};
 use apex_replica::model::records::{
     DOCK, LIST_BUTTON, LIST_FOLLOW, LIST_KEYS, LIST_ROWS, LIST_SOURCE,
 };
+use apex_replica::model::table::{self, TableRow};
 use apex_replica::replica::buffers;
 use apex_replica::replica::windows::{self, Placement, sides};
 use apex_replica::text::Span;
@@ -26,15 +26,15 @@ use crate::exec::error::{Error, Result};
 pub(super) const FOLLOW_COMPARISON: &str = "Compare -row";
 /// The height of a long list of comparisons.
 pub(super) const ROWS_MAX: u16 = 8;
-/// Ends each column but the last. A page aligns its columns by the tabs.
-pub(super) const COLUMN_GAP: &str = " \t";
+/// The spaces before a column's tab, which takes one more cell.
+const COLUMN_GAP: usize = 1;
 /// The id of the row which says that the other rows may be wrong.
 const OUTDATED: &str = "-outdated";
 
 #[derive(Default)]
 pub(crate) struct List {
     pub(crate) name: String,
-    pub(crate) rows: Vec<Row>,
+    pub(crate) rows: Vec<TableRow>,
     /// By default, the bottom.
     pub(crate) side: Option<Side>,
     /// As in [`Dock`].
@@ -58,7 +58,7 @@ pub(crate) struct List {
 
 impl List {
     /// Returns a list whose rows `Compare` shows, starting at the first.
-    pub(super) fn of_comparisons(name: String, rows: Vec<Row>) -> Self {
+    pub(super) fn of_comparisons(name: String, rows: Vec<TableRow>) -> Self {
         Self {
             name,
             size: u16::try_from(rows.len()).unwrap_or(ROWS_MAX).min(ROWS_MAX),
@@ -71,35 +71,51 @@ impl List {
     }
 }
 
-/// Makes rows in columns from the id and the cells of each item.
-pub(super) fn aligned<T, const N: usize>(
-    items: impl IntoIterator<Item = T>,
-    describe: impl Fn(T) -> (String, [String; N]),
-) -> Vec<Row> {
-    /// One long path must not push the other rows' cells off the screen.
-    const WIDTH_MAX: usize = 40;
-    let described: Vec<_> = items.into_iter().map(describe).collect();
-    let widths: [usize; N] = core::array::from_fn(|column| {
-        let widths = described
-            .iter()
-            .map(|(_, cells)| cells[column].chars().count());
-        widths.max().unwrap_or(0).min(WIDTH_MAX)
-    });
-    let row = |(id, cells): (String, [String; N])| {
-        let padded = cells
-            .iter()
-            .zip(widths)
-            .map(|(cell, width)| format!("{cell:width$}{COLUMN_GAP}"));
-        let text = padded.collect::<String>().trim_end().into();
-        Row { id, text }
-    };
-    described.into_iter().map(row).collect()
+/// A row of an open list.
+#[derive(PartialEq, Eq)]
+pub(super) struct ShownRow {
+    pub(super) id: String,
+    pub(super) check: Option<Check>,
+    /// Without its line break.
+    line: String,
+}
+
+impl ShownRow {
+    pub(super) fn is_checked(&self) -> bool {
+        self.check == Some(Check::On)
+    }
+
+    /// Does nothing to a row without a check box.
+    fn toggle(&mut self) {
+        if let Some(old) = self.check {
+            let new = if self.is_checked() {
+                Check::Off
+            } else {
+                Check::On
+            };
+            self.line = self.line.replacen(old.mark(), new.mark(), 1);
+            self.check = Some(new);
+        }
+    }
+}
+
+fn lay_out(rows: &[TableRow]) -> Vec<ShownRow> {
+    let laid = table::lay_out(rows.into(), COLUMN_GAP)
+        .into_iter()
+        .zip(rows);
+    laid.map(|(laid, row)| ShownRow {
+        line: laid.text().trim_end().into(),
+        id: laid.id,
+        check: row.check,
+    })
+    .collect()
 }
 
 /// Gives a script the rows as plain text.
-pub(super) fn capture(cx: &mut Context<'_>, rows: &[Row]) {
-    for row in rows {
-        cx.capture(&row.text.replace(COLUMN_GAP, "  "));
+pub(super) fn capture(cx: &mut Context<'_>, rows: &[TableRow]) {
+    for row in lay_out(rows) {
+        let text = row.line.strip_prefix(' ').unwrap_or(&row.line);
+        cx.capture(&text.replace(COLUMN_SEPARATOR, " "));
     }
 }
 
@@ -124,22 +140,26 @@ pub(crate) fn current(env: &Env<'_>, view: ViewId) -> Option<(String, String)> {
 }
 
 /// Returns a list's rows, from the list or from its comparison.
-pub(super) fn rows(env: &Env<'_>, view: ViewId) -> Option<Vec<Row>> {
+pub(super) fn rows(env: &Env<'_>, view: ViewId) -> Option<Vec<ShownRow>> {
     rows_of(env, env.state().list_of(env.window(view).ok()?)?)
 }
 
-fn rows_of(env: &Env<'_>, list: BufferId) -> Option<Vec<Row>> {
+fn rows_of(env: &Env<'_>, list: BufferId) -> Option<Vec<ShownRow>> {
     let buffer = env.state().buffer(list)?;
-    let ids = LIST_ROWS.get(buffer)?.into_iter();
-    let row = |(id, line): (&str, &str)| Row {
+    let dock = DOCK.get(buffer)?;
+    let text = buffer.text().to_string();
+
+    let rows = LIST_ROWS
+        .get(buffer)?
+        .into_iter()
+        .zip(text.lines())
+        .zip(0..);
+    let row = |((id, line), index): ((&str, &str), u64)| ShownRow {
         id: id.into(),
-        text: line.trim_start().into(),
+        check: Check::of(dock, buffer.text(), index),
+        line: line.into(),
     };
-    Some(
-        ids.zip(buffer.text().to_string().lines())
-            .map(row)
-            .collect(),
-    )
+    Some(rows.map(row).collect())
 }
 
 /// Flips the check boxes of the rows with the current row's id.
@@ -152,27 +172,14 @@ pub(super) fn toggle(cx: &mut Context<'_>, view: ViewId) -> Result {
         let found = current_id(&cx.env, list).zip(rows_of(&cx.env, list));
         let (id, mut rows) = found.ok_or_else(no_row)?;
         for row in rows.iter_mut().filter(|row| row.id == id) {
-            set_check(row, !is_checked(row));
+            row.toggle();
         }
 
         let body = ViewId::Body(windows::window_of_buffer(cx.env.node(), list).ok_or_else(no_row)?);
         let dot = cx.env.dot(body);
-        let text = String::from_iter(rows.iter().map(line));
-        buffers::set_fixed_text(cx.env.node_mut(), list, &text)?;
+        buffers::set_fixed_text(cx.env.node_mut(), list, &text_of(&rows))?;
         cx.select(body, dot)
     })
-}
-
-pub(super) fn is_checked(row: &Row) -> bool {
-    row.text.starts_with(Check::On.mark())
-}
-
-/// Does nothing to a row without a check box.
-fn set_check(row: &mut Row, is_on: bool) {
-    let marks = [Check::Off.mark(), Check::On.mark()];
-    if let Some(rest) = marks.iter().find_map(|mark| row.text.strip_prefix(mark)) {
-        row.text = [marks[usize::from(is_on)], rest].concat();
-    }
 }
 
 /// Closes a list and its comparison, if it is open.
@@ -202,15 +209,14 @@ fn update(cx: &mut Context<'_>, mut list: List) -> Result {
         return Ok(());
     };
 
-    let checked = old.iter().filter(|row| is_checked(row));
+    let checked = old.iter().filter(|row| row.is_checked());
     let checked = BTreeSet::from_iter(checked.map(|row| subject(&row.id)));
     for row in &mut list.rows {
-        if checked.contains(subject(&row.id)) {
-            set_check(row, true);
+        if row.check.is_some() && checked.contains(subject(&row.id)) {
+            row.check = Some(Check::On);
         }
     }
-    let is_same = |(old, new): (&Row, &Row)| old.id == new.id && line(old) == line(new);
-    if old.len() == list.rows.len() && old.iter().zip(&list.rows).all(is_same) {
+    if old == lay_out(&list.rows) {
         return Ok(());
     }
 
@@ -238,17 +244,17 @@ pub(super) fn mark_outdated(cx: &mut Context<'_>, id: BufferId, why: &str) -> Re
         return Ok(());
     };
 
-    let notice = Row {
-        id: OUTDATED.into(),
-        text: format!("! not up to date: {why}"),
-    };
-    if rows.first().map(line) == Some(line(&notice)) {
+    let notice = lay_out(&[TableRow::new(
+        OUTDATED.into(),
+        [format!("! not up to date: {why}")],
+    )]);
+    if rows.starts_with(&notice) {
         return Ok(());
     }
 
     let current = current_id(&cx.env, id);
     rows.retain(|row| row.id != OUTDATED);
-    rows.insert(0, notice);
+    rows.splice(..0, notice);
     set_rows(cx, id, &rows)?;
 
     let window = windows::window_of_buffer(cx.env.node(), id);
@@ -291,25 +297,26 @@ fn fill(cx: &mut Context<'_>, list: List) -> Result<ViewId> {
     ] {
         node.append_buffer(id, setting.into())?;
     }
-    set_rows(cx, id, &list.rows)?;
+    let rows = lay_out(&list.rows);
+    set_rows(cx, id, &rows)?;
 
     let node = cx.env.node_mut();
     let (_, window) = windows::scratch_window(node, &list.name, Placement::LastColumn)?;
     let view = ViewId::Body(window);
-    select_row(cx, view, &list.rows, current.as_deref())?;
+    select_row(cx, view, &rows, current.as_deref())?;
     Ok(view)
 }
 
-fn set_rows(cx: &mut Context<'_>, list: BufferId, rows: &[Row]) -> Result {
+fn set_rows(cx: &mut Context<'_>, list: BufferId, rows: &[ShownRow]) -> Result {
     let ids: Vec<&str> = rows.iter().map(|row| row.id.as_str()).collect();
     let node = cx.env.node_mut();
     node.append_buffer(list, LIST_ROWS.set(ids).into())?;
-    buffers::set_fixed_text(node, list, &rows.iter().map(line).collect::<String>())?;
+    buffers::set_fixed_text(node, list, &text_of(rows))?;
     Ok(())
 }
 
 /// Makes the row with an id the current one, or else the first.
-fn select_row(cx: &mut Context<'_>, view: ViewId, rows: &[Row], id: Option<&str>) -> Result {
+fn select_row(cx: &mut Context<'_>, view: ViewId, rows: &[ShownRow], id: Option<&str>) -> Result {
     let row = rows.iter().position(|row| Some(row.id.as_str()) == id);
     let at = panel::cursor(cx.env.buffer(view)?.1.text(), row.unwrap_or(0) as u64);
     cx.select(view, Span::at(at))
@@ -347,9 +354,8 @@ fn buffer_for(cx: &mut Context<'_>, list: &List) -> Result<BufferId> {
     Ok(id)
 }
 
-fn line(row: &Row) -> String {
-    let prefix = panel::prefix(0, Expander::Leaf, false, row.text.chars().next());
-    let cells = row.text.split(COLUMN_GAP);
-    let cells = Vec::from_iter(cells.map(|cell| cell.replace(char::is_control, "?")));
-    format!("{prefix}{}\n", cells.join(COLUMN_GAP))
+fn text_of(rows: &[ShownRow]) -> String {
+    rows.iter()
+        .flat_map(|row| [row.line.as_str(), "\n"])
+        .collect()
 }

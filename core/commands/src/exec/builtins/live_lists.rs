@@ -49,7 +49,7 @@ fn make_again(cx: &mut Context<'_>, view: ViewId, source: &str) -> Result {
     match source.split_once(' ').unwrap_or((source, "")) {
         ("History", argument) => versions::dispatch(cx, view, argument),
         ("Changes", author) => changes::open_list(cx, author.into()),
-        ("Tools", words) => catalogue::list(cx, words.into(), String::new(), |_| Ok(())),
+        ("Tools", words) => catalogue::list(cx, words.into(), None, |_| Ok(())),
         ("Compare", paths) => compare::list_again(cx, paths),
         _ => Ok(()),
     }

@@ -26,6 +26,7 @@ use crate::exec::context::Context;
 use crate::exec::effect::{Effect, UiCommand};
 use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
+use crate::exec::error_formats::ErrorFormats;
 use crate::exec::location::{self, Location};
 use crate::exec::origin;
 use crate::exec::path::{join, resolve};
@@ -66,7 +67,10 @@ impl Fallback {
         let has_origin = !name.starts_with('/')
             && (printed.iter().any(has_line) || is_output && !locations.is_empty());
         let commands = cx.runtime.output.commands(&cx.env, view);
-        let origin = has_origin.then(|| commands.origins(buffer.text(), &[q]).remove(0));
+        let origin = has_origin.then(|| {
+            let formats = ErrorFormats::of(cx.env.state());
+            commands.origins(&formats, buffer.text(), &[q]).remove(0)
+        });
         let is_clicked = |location: &Location| {
             has_line(location) && location.file_name().is_some_and(|it| name.starts_with(it))
         };
@@ -127,9 +131,9 @@ pub(crate) fn look_at(cx: &mut Context<'_>, view: ViewId, at: Span) -> Result {
     }
     let directory = cx.env.directory(view);
     let printed = if at.is_empty() {
-        location::clicked(text, at.q0)
+        location::clicked(&ErrorFormats::of(cx.env.state()), text, at.q0)
     } else {
-        locations_in(&name)
+        locations_in(&cx.env, &name)
     };
     let mut files = all_candidates(&directory, &name, &printed);
     files.splice(..0, with_symbols(&directory, text, at, span));
@@ -200,9 +204,9 @@ pub(crate) fn find_file(
         return Err(Error::hint("no file is named at the cursor"));
     }
     let printed = if at.is_empty() {
-        location::clicked(text, at.q0)
+        location::clicked(&ErrorFormats::of(cx.env.state()), text, at.q0)
     } else {
-        locations_in(&name)
+        locations_in(&cx.env, &name)
     };
 
     let directory = cx.env.directory(view);
@@ -250,7 +254,7 @@ pub(crate) fn look_up(cx: &mut Context<'_>, body: ViewId, text: &str) -> Result 
         return perform(cx, body, plumbed);
     }
     // In output, a location means what its next occurrence from the selected line does.
-    let (buffer, printed) = (cx.env.buffer(body)?.1, locations_in(text));
+    let (buffer, printed) = (cx.env.buffer(body)?.1, locations_in(&cx.env, text));
     let line = Span::at(buffer.text().line_content(cx.env.dot(body).q0).q0);
     if buffer.kind() == BufferKind::Scratch
         && !printed.is_empty()
@@ -266,7 +270,7 @@ pub(crate) fn look_up(cx: &mut Context<'_>, body: ViewId, text: &str) -> Result 
 
 /// Opens the existing file that a text names, or else searches for `needle`.
 fn open_text(cx: &mut Context<'_>, view: ViewId, text: &str, needle: Option<String>) -> Result {
-    let mut locations = locations_in(text);
+    let mut locations = locations_in(&cx.env, text);
     let files = all_candidates(&cx.env.directory(view), text, &locations);
     locations.extend(relative_path(text));
     match find_open(&cx.env, &files) {
@@ -405,11 +409,12 @@ fn open_located(cx: &mut Context<'_>, view: ViewId, fallback: Fallback, name: &s
     })
 }
 
-fn locations_in(text: &str) -> Vec<Location> {
+fn locations_in(env: &Env<'_>, text: &str) -> Vec<Location> {
     if text.trim_end().contains('\n') {
         return Vec::new();
     }
-    location::clicked(&Text::from(format!(" {text}").as_str()), 0)
+    let formats = ErrorFormats::of(env.state());
+    location::clicked(&formats, &Text::from(format!(" {text}").as_str()), 0)
 }
 
 /// Returns a name to find in parent directories. A plain word such as `bin` is not one.

@@ -26,6 +26,7 @@ use crate::exec::call::Call;
 use crate::exec::context::{Context, Purpose};
 use crate::exec::effect::Effect;
 use crate::exec::error::{Error, Result};
+use crate::exec::error_formats::ErrorFormats;
 use crate::exec::escapes;
 use crate::exec::location::{self, Location};
 use crate::exec::output::is_command_terminal;
@@ -249,10 +250,11 @@ impl Step {
         let is_forward = self.is_forward;
         let all = lines.clone();
         let commands = cx.runtime.output.commands(&cx.env, list);
+        let formats = ErrorFormats::of(cx.env.state());
         let read = move |buffer: &Buffer| {
-            let batch = read_batch(buffer.text(), &mut lines, is_forward);
+            let batch = read_batch(&formats, buffer.text(), &mut lines, is_forward);
             let (starts, locations): (Vec<u64>, Vec<Location>) = batch.into_iter().unzip();
-            let origins = commands.origins(buffer.text(), &starts);
+            let origins = commands.origins(&formats, buffer.text(), &starts);
             let references: Vec<Reference> = locations.into_iter().zip(origins).collect();
             (starts, references, lines)
         };
@@ -293,7 +295,7 @@ impl Step {
     fn visit(&self, cx: &mut Context<'_>, list: ViewId, q: u64, found: Found) -> Result {
         let text = cx.env.buffer(list)?.1.text();
         let line = text.line_content(q.min(text.len()));
-        let message = message(text, line);
+        let message = message(&ErrorFormats::of(cx.env.state()), text, line);
         cx.runtime.output.choose(&cx.env, Some(list));
         cx.select(list, line)?;
         self.report(cx, &message);
@@ -379,7 +381,12 @@ impl Step {
 }
 
 /// Consumes lines until it has a batch of locations, each with the start of its line.
-fn read_batch(text: &Text, lines: &mut Range<u64>, is_forward: bool) -> Vec<(u64, Location)> {
+fn read_batch(
+    formats: &ErrorFormats,
+    text: &Text,
+    lines: &mut Range<u64>,
+    is_forward: bool,
+) -> Vec<(u64, Location)> {
     let mut batch = Vec::new();
     while batch.len() < BATCH_COUNT
         && let Some(line) = if is_forward {
@@ -389,21 +396,23 @@ fn read_batch(text: &Text, lines: &mut Range<u64>, is_forward: bool) -> Vec<(u64
         }
     {
         let start = text.line_start(line);
-        let locations = location::listed(text, start).into_iter();
+        let locations = location::listed(formats, text, start).into_iter();
         batch.extend(locations.map(|found| (start, found)));
     }
     batch
 }
 
-/// Returns the text that explains a location. rustc prints it on the line above.
-fn message(text: &Text, line: Span) -> String {
+/// Returns the text that explains a location. Some programs print it on the line above.
+fn message(formats: &ErrorFormats, text: &Text, line: Span) -> String {
     const COUNT_MAX: u64 = 200;
     let read = |line: Span| {
         let head = text.slice(line.clamped(line.q0 + COUNT_MAX));
         String::from(escapes::strip(&head).trim())
     };
     match read(line) {
-        own if own.starts_with("--> ") => read(text.line_content(line.q0.saturating_sub(1))),
+        own if formats.message_above.matches(&own) => {
+            read(text.line_content(line.q0.saturating_sub(1)))
+        }
         own => own,
     }
 }

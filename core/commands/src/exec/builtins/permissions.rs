@@ -3,26 +3,23 @@
 use alloc::borrow::ToOwned as _;
 use alloc::format;
 use alloc::string::String;
-use alloc::vec::Vec;
 
 use apex_replica::ids::ViewId;
 use apex_replica::model::access::{Access, AccessKind};
 use apex_replica::model::bundled_tools::{FORMATTER, TIDIER};
-use apex_replica::model::meta::Meta;
-use apex_replica::model::records::{
-    ACCESS_QUESTION, FILES_QUESTION, FORMATS_ON_SAVE, TOOL_STANDING, TRUST_QUESTION,
-};
+use apex_replica::model::records::{ACCESS_QUESTION, FILES_QUESTION, TOOL_CARD, TRUST_QUESTION};
 use apex_replica::model::reserved;
 use apex_replica::model::tool::Standing;
+use apex_replica::protocol::ToolOrder;
 use apex_replica::protocol::request::DaemonRequest;
 use apex_replica::protocol::trust::Action;
 use apex_replica::protocol::typed::{Lines, Typed};
-use apex_replica::protocol::{RunState, ToolInfo, ToolOrder};
+use apex_replica::settings::roles;
 use apex_replica::text::Span;
 use apex_replica::text::name::{one_line, quote, split_quoted, unquote};
 
 use crate::exec::call::Call;
-use crate::exec::context::{Context, Purpose};
+use crate::exec::context::{Context, Purpose, Then};
 use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
 use crate::exec::path::{expand_home, home};
@@ -56,8 +53,8 @@ fn answer_tool(cx: &mut Context<'_>, call: &Call, is_granted: bool) -> Result {
         let start = call.at.q1.min(text.len());
         argument = text.slice(Span::new(start, text.line_end(start)));
     }
-    let known = &cx.env.state().meta().grants;
-    let order = order_of(argument.trim(), is_granted, |name| known.contains_key(name));
+    let is_known = |name: &str| TOOL_CARD.at(name).exists(cx.env.state().meta());
+    let order = order_of(argument.trim(), is_granted, is_known);
     let order = order
         .ok_or_else(|| Error::alert("Grant and Deny need a tool name, as in `Grant words`"))?;
     let (ToolOrder::Grant(tool) | ToolOrder::GrantNeeded(tool)) = order.clone() else {
@@ -69,23 +66,23 @@ fn answer_tool(cx: &mut Context<'_>, call: &Call, is_granted: bool) -> Result {
     let message = DaemonRequest::ManageTool(order);
     cx.ask(Purpose::Other, message, |cx, reply| {
         reply.answer?;
-        await_grant(cx, tool)
+        await_grant(cx, tool, |_| Ok(()))
     })
 }
 
 /// Waits until the session no longer refuses a tool's commands. The daemon answers a grant
 /// without the session, which may hear of it later.
-fn await_grant(cx: &mut Context<'_>, tool: String) -> Result {
+pub(super) fn await_grant(cx: &mut Context<'_>, tool: String, then: impl Then) -> Result {
     let failure = format!("{tool} has not started; see `apex tools`");
     let is_known = move |env: &Env<'_>| {
-        let standing = TOOL_STANDING.at(&tool).get(env.state().meta());
+        let standing = roles::profile(env.state().meta(), &tool).standing;
         env.is_offline() || !matches!(standing, Some(Standing::NotGranted | Standing::Denied))
     };
 
     let deadline = cx.env.now.after(GRANT_WAIT_MS);
     cx.until(Some(deadline), is_known.clone(), move |cx| {
         if is_known(&cx.env) {
-            Ok(())
+            then(cx)
         } else {
             Err(Error::alert(failure))
         }
@@ -115,70 +112,15 @@ pub(crate) fn format_on_save(cx: &mut Context<'_>, call: &Call) -> Result {
         _ => return Err(Error::alert("usage: FormatOnSave [on|off]")),
     };
 
-    cx.ask_typed(
-        Purpose::Query,
-        DaemonRequest::list_tools(),
-        move |cx, all| {
-            let tools = tools_for_saving(cx.env.state().meta(), &all);
-            if !is_on {
-                let orders = tools.filter_map(order_to_stop).collect();
-                return send_orders(cx, orders, "saving no longer formats or tidies");
-            }
-
-            let orders = Vec::from_iter(tools.map(|(_, name)| ToolOrder::Grant(name)));
-            if orders.is_empty() {
-                return Err(Error::alert(
-                    "no tool can format on save; see `apex doctor`",
-                ));
-            }
-            send_orders(
-                cx,
-                orders,
-                "saving now formats and tidies; FormatOnSave off undoes this",
-            )
-        },
-    )
-}
-
-/// Returns the tools whose grants decide whether saving formats, each with its name in an order.
-fn tools_for_saving<'a>(
-    meta: &Meta,
-    all: &'a [ToolInfo],
-) -> impl Iterator<Item = (&'a ToolInfo, String)> {
-    all.chunk_by(|a, b| a.name == b.name)
-        .filter_map(move |namesakes| {
-            // A user's tool that is not granted comes first, and an order by name would go to it.
-            let active = namesakes
-                .iter()
-                .rposition(|it| it.state != RunState::Invalid)?;
-            let tool = &namesakes[active];
-            let name = if active == 0 { &tool.name } else { &tool.path };
-
-            let is_for_saving = FORMATS_ON_SAVE.at(&tool.name).get(meta).is_some();
-            is_for_saving.then(|| (tool, name.clone()))
-        })
-}
-
-/// Returns the order that stops a tool from running on save. A formatter still works on request.
-fn order_to_stop((tool, name): (&ToolInfo, String)) -> Option<ToolOrder> {
-    match tool.state {
-        state if state.is_disabled() => None,
-        _ if tool.name == TIDIER => Some(ToolOrder::Revoke(name)),
-        _ => Some(ToolOrder::GrantNeeded(name)),
-    }
-}
-
-/// Sends orders one at a time, and says `done` if all succeed.
-fn send_orders(cx: &mut Context<'_>, mut orders: Vec<ToolOrder>, done: &'static str) -> Result {
-    if orders.is_empty() {
-        cx.say(done);
-        return Ok(());
-    }
-    let order = orders.remove(0);
-    let message = DaemonRequest::ManageTool(order);
-    cx.ask(Purpose::Other, message, move |cx, reply| {
+    let request = DaemonRequest::ManageTool(ToolOrder::FormatOnSave(is_on));
+    cx.ask(Purpose::Other, request, move |cx, reply| {
         reply.answer?;
-        send_orders(cx, orders, done)
+        cx.say(if is_on {
+            "saving now formats and tidies; FormatOnSave off undoes this"
+        } else {
+            "saving no longer formats or tidies"
+        });
+        Ok(())
     })
 }
 

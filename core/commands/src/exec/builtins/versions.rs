@@ -27,7 +27,9 @@ use crate::exec::call::Call;
 use crate::exec::context::{Context, Then};
 use crate::exec::effect::Effect;
 use crate::exec::error::{Error, Result};
+use crate::exec::invocation::Invocation;
 use crate::exec::path::resolve;
+use crate::exec::question::{Question, Step};
 
 pub(crate) fn history(cx: &mut Context<'_>, call: &Call) -> Result {
     cx.env.require_lead()?;
@@ -162,7 +164,15 @@ fn offer_to_forget(cx: &mut Context<'_>, view: ViewId, argument: &str) -> Result
         "--secrets" => None,
         _ => Some(file(cx, view, argument)?),
     };
-    cx.emit(Effect::OfferForget(path));
+
+    let subject = name::one_line(path.as_deref().unwrap_or("Each secret file"));
+    let detail = format!("{subject} will lose all earlier versions.");
+    let erase = Step::new("Erase", Invocation::Forget(path));
+    cx.emit(Effect::Ask(Question::yes_or_no(
+        "Erase this history for good?",
+        detail,
+        erase,
+    )));
     Err(Error::hint("nothing has been forgotten"))
 }
 

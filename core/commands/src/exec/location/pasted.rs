@@ -5,6 +5,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::{git_name, names_before, spellings, suffixes};
+use crate::exec::error_formats::ErrorFormats;
 
 const ENCLOSING_PAIRS: [(char, char); 7] = [
     ('"', '"'),
@@ -28,7 +29,7 @@ pub struct PastedLocation {
 }
 
 impl PastedLocation {
-    /// Parses a location. Any text after its position is ignored.
+    /// Parses a location in one of the built-in forms. Any text after its position is ignored.
     #[must_use]
     pub fn parse(text: &str) -> Self {
         let text = text.trim().trim_end_matches([':', ',', ';']);
@@ -42,8 +43,10 @@ impl PastedLocation {
             }
             _ => format!("{inner}:"),
         };
+        let formats = ErrorFormats::built_in();
         // A name such as `v1.2-3-final` is not a context line of grep.
-        let found = suffixes(&terminated).find(|(end, _)| !terminated[*end..].starts_with('-'));
+        let found =
+            suffixes(&formats, &terminated).find(|(end, _)| !terminated[*end..].starts_with('-'));
         let (name, address) = match found {
             Some((end, suffix)) => (&terminated[..end], suffix.address),
             None => (git_name(text).unwrap_or(text), String::new()),

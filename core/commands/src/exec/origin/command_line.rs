@@ -7,6 +7,8 @@ use alloc::vec::Vec;
 
 use apex_replica::text::name::Word;
 
+use crate::exec::error_formats::ErrorFormats;
+
 /// The directory in which the command line starts.
 pub(super) const HERE: &str = ".";
 const OPERATORS: &str = ";&|()\n";
@@ -27,7 +29,7 @@ pub(super) struct CommandLine {
 }
 
 impl CommandLine {
-    pub(super) fn parse(line: &str) -> Self {
+    pub(super) fn parse(formats: &ErrorFormats, line: &str) -> Self {
         let mut parsed = Self::default();
         let mut current = String::from(HERE);
         let (mut saved, mut programs) = (Vec::new(), Vec::new());
@@ -42,7 +44,8 @@ impl CommandLine {
                 }
                 ["popd", ..] => current = saved.pop().unwrap_or(current),
                 [program, ..] => {
-                    programs.push((QUIET.contains(&program), parsed.read(&current, &words)));
+                    let directory = parsed.read(formats, &current, &words);
+                    programs.push((QUIET.contains(&program), directory));
                 }
             }
             match operator {
@@ -68,7 +71,7 @@ impl CommandLine {
     }
 
     /// Notes the options of a program, and returns the directory in which it works.
-    fn read(&mut self, current: &str, words: &[&str]) -> String {
+    fn read(&mut self, formats: &ErrorFormats, current: &str, words: &[&str]) -> String {
         let value = |option: &str| {
             let index = words.iter().position(|word| word.starts_with(option))?;
             match words[index][option.len()..].trim_start_matches('=') {
@@ -82,8 +85,7 @@ impl CommandLine {
         let manifest = value("--manifest-path").and_then(|path| path.strip_suffix("Cargo.toml"));
         self.packages
             .extend(manifest.map(|name| resolve(current, name)));
-        // Ninja is missing here because it always announces its directory.
-        let takes_directory = |word: &&str| ["make", "gmake", "go"].contains(word);
+        let takes_directory = |word: &&str| formats.takes_directory.iter().any(|name| name == word);
         let name = value("-C").or(value("--directory"));
         name.filter(|_| words.iter().any(takes_directory))
             .map_or(current.into(), |name| resolve(current, name))
@@ -148,7 +150,7 @@ mod tests {
             ("cd \"$DIR\" && make", ""),
             ("cd $(dirname x) && make", ""),
         ] {
-            let directories = CommandLine::parse(line).directories;
+            let directories = CommandLine::parse(&ErrorFormats::built_in(), line).directories;
             assert_eq!(directories.join(","), expected, "{line}");
         }
     }

@@ -8,6 +8,7 @@ use apex_replica::protocol::shell::Reach;
 
 use super::announcement::Announcement;
 use super::command_line::{CommandLine, HERE, resolve};
+use crate::exec::error_formats::{Announcer, ErrorFormats};
 
 /// The most directories that are remembered of each kind.
 pub(super) const DIRECTORY_COUNT_MAX: usize = 64;
@@ -46,13 +47,14 @@ impl Directories {
         }
     }
 
-    pub(super) fn read(&mut self, line: &str) {
-        if let Some(announcement) = Announcement::parse(line) {
+    pub(super) fn read(&mut self, formats: &ErrorFormats, line: &str) {
+        let has_finished = |announcer: &Announcer| announcer.finished.matches(line);
+        if let Some(announcement) = Announcement::parse(formats, line) {
             self.announce(&announcement);
-        } else if line.starts_with("ninja: build stopped") || line.starts_with("ninja: no work") {
+        } else if formats.announcers.iter().any(has_finished) {
             self.entered.retain(|entered| entered.level.is_some());
         } else if line.trim_start_matches(['(', '+', ' ']).starts_with("cd ") {
-            let names = CommandLine::parse(line).directories;
+            let names = CommandLine::parse(formats, line).directories;
             let paths = resolve_all(&self.innermost(), &names);
             self.recipes.retain(|known| !paths.contains(known));
             self.recipes.splice(..0, paths.clone());
@@ -94,7 +96,7 @@ impl Directories {
     fn announce(&mut self, announcement: &Announcement<'_>) {
         self.recipes.clear();
         self.last_recipe = None;
-        let level = (announcement.program != "ninja").then_some(announcement.level);
+        let level = announcement.level;
         if level.is_none() || !announcement.is_entering {
             self.entered.retain(|entered| entered.level.is_some());
         }

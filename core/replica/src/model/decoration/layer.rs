@@ -40,6 +40,17 @@ impl Severity {
     }
 }
 
+/// Where a button is offered.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum ButtonPlace {
+    /// In a row above the line where its span starts, beside that line's other buttons.
+    Above,
+    /// After that line.
+    LineEnd,
+    /// Only among the quick fixes of its span's lines.
+    QuickFix,
+}
+
 /// How a decoration is shown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Kind {
@@ -76,10 +87,12 @@ pub enum Kind {
     Pinned,
     /// A sign whose priority is not 0.
     RankedSign(i32),
+    /// A label that runs a command of the layer's tool. See [`Item::button`].
+    Button(ButtonPlace),
 }
 
 impl Kind {
-    /// All kinds, in the order of their numbers in the tool interface.
+    /// The kinds that have numbers in the tool interface, in that order.
     pub(crate) const ALL: [Self; 18] = [
         Self::Style,
         Self::Sign,
@@ -100,6 +113,16 @@ impl Kind {
         Self::Ghost,
         Self::Pinned,
     ];
+
+    /// The kinds of buttons, which have no numbers in the tool interface.
+    pub const BUTTONS: [Self; 3] = [
+        Self::Button(ButtonPlace::Above),
+        Self::Button(ButtonPlace::LineEnd),
+        Self::Button(ButtonPlace::QuickFix),
+    ];
+
+    /// The number of values of [`Self::number`].
+    pub(crate) const COUNT: usize = Self::ALL.len() + Self::BUTTONS.len();
 
     /// Returns the kind that has a number in the tool interface.
     #[must_use]
@@ -124,6 +147,7 @@ impl Kind {
             Self::Conceal => 15,
             Self::Ghost => 16,
             Self::Pinned => 17,
+            Self::Button(place) => Self::ALL.len() + place as usize,
         }
     }
 
@@ -148,12 +172,46 @@ pub struct Item {
 }
 
 impl Item {
+    /// Creates a button. Its command is the second line of its text, which no kind shows, so that
+    /// the many items without one are no larger. `label` must be one line.
+    #[must_use]
+    pub fn button(at: Span, place: ButtonPlace, style: usize, label: &str, command: &str) -> Self {
+        Self {
+            at,
+            kind: Kind::Button(place),
+            style,
+            text: [label, command].join("\n"),
+        }
+    }
+
+    /// Returns a button's label and command line.
+    #[must_use]
+    pub fn label_and_command(&self) -> Option<(&str, &str)> {
+        match self.kind {
+            Kind::Button(_) => self.text.split_once('\n'),
+            _ => None,
+        }
+    }
+
+    /// Returns whether an edit takes away the text that a button is for, so that it would act on
+    /// other text. A fix was computed for all of its span. Any other button stays while its first
+    /// character does, because the rows below it would otherwise jump during typing.
+    fn loses_subject(&self, place: ButtonPlace, mapping: &Mapping) -> bool {
+        let Span { q0, q1 } = self.at;
+        match place {
+            ButtonPlace::QuickFix => mapping.changes(Span::new(q0, q1.max(q0 + 1))),
+            ButtonPlace::Above | ButtonPlace::LineEnd => mapping.changes(Span::new(q0, q0 + 1)),
+        }
+    }
+
     /// Moves the item through an edit. Returns whether it still has anything to decorate.
     fn follow(&mut self, mapping: &Mapping) -> bool {
         let old = self.at;
         let Span { q0, q1 } = mapping.span(old);
         self.at = match self.kind {
             Kind::Inline | Kind::Ghost if mapping.is_deleted(old.q0) => return false,
+            Kind::Button(place) if self.loses_subject(place, mapping) => return false,
+            Kind::Button(_) => Span::new(q0, mapping.before(old.q1).max(q0)),
             // New text must not be hidden before its tool has seen it.
             Kind::Cover | Kind::Label | Kind::Conceal if mapping.changes(old) => return false,
             Kind::Cover | Kind::Label | Kind::Conceal => Span::new(q0, q0 + old.len()),

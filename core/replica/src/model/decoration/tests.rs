@@ -3,7 +3,7 @@
 use alloc::vec;
 use alloc::vec::Vec;
 
-use super::{Displaced, Item, Kind, Layer, Severity, literal_style};
+use super::{ButtonPlace, Displaced, Item, Kind, Layer, Severity, literal_style};
 use crate::ids::Version;
 use crate::model::term::{Colour, attribute};
 use crate::text::Span;
@@ -100,8 +100,28 @@ fn items_stay_sorted_through_every_small_edit() {
 }
 
 #[test]
+fn a_button_follows_its_text_and_goes_with_it() {
+    let moved = |place, (q0, q1), text| {
+        let button = Item::button(Span::new(2, 6), place, 0, "Run", "Test one");
+        assert_eq!(button.label_and_command(), Some(("Run", "Test one")));
+        let mut layer = Layer::new(Version::default(), Vec::new(), [button].into());
+        layer.apply(&[Splice::new(Span::new(q0, q1), text)]);
+        layer.items().first().map(|item| (item.at.q0, item.at.q1))
+    };
+    for place in [ButtonPlace::Above, ButtonPlace::QuickFix] {
+        assert_eq!(moved(place, (2, 2), "x"), Some((3, 7)));
+        assert_eq!(moved(place, (6, 6), "x"), Some((2, 6)));
+        assert_eq!(moved(place, (0, 2), ""), Some((0, 4)));
+        assert_eq!(moved(place, (2, 3), "x"), None);
+        assert_eq!(moved(place, (0, 8), ""), None);
+    }
+    assert_eq!(moved(ButtonPlace::Above, (4, 4), "x"), Some((2, 7)));
+    assert_eq!(moved(ButtonPlace::QuickFix, (4, 4), "x"), None);
+}
+
+#[test]
 fn kinds_keep_their_numbers() {
-    for (number, kind) in Kind::ALL.into_iter().enumerate() {
+    for (number, kind) in Kind::ALL.into_iter().chain(Kind::BUTTONS).enumerate() {
         assert_eq!(kind.number(), number);
     }
 }

@@ -143,6 +143,11 @@ impl<K: Codec + ?Sized, V: Codec + ?Sized> Family<K, V> {
     /// that this release cannot decode.
     #[must_use]
     pub const fn as_text(&self) -> Family<K, str> {
+        self.read_as()
+    }
+
+    /// Returns the same family with another codec for its values.
+    pub(super) const fn read_as<Other: ?Sized>(&self) -> Family<K, Other> {
         Family {
             pattern: self.pattern,
             prefix: self.prefix,

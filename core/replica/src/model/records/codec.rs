@@ -9,11 +9,12 @@ use crate::model::access::Access;
 use crate::model::alerts::Alerts;
 use crate::model::comparison::Comparison;
 use crate::model::keymap::Keymap;
+use crate::model::packaged::Packaged;
 use crate::model::panel::{Dock, Side};
 use crate::model::panes::{PaneWord, PanelSizes, ProjectPanes};
 use crate::model::place::Place;
 use crate::model::rule::Rule;
-use crate::model::tool::{Coverage, Launch, Standing, ToolRole};
+use crate::model::tool::{Coverage, Launch, Standing};
 
 /// An encoding of values as text.
 pub trait Codec {
@@ -84,6 +85,36 @@ impl Codec for Buffers {
 
     fn decode(text: &str) -> Option<Self::Value<'_>> {
         text.split(' ').map(BufferId::decode).collect()
+    }
+}
+
+impl Codec for Packaged<'static> {
+    type Value<'a> = Packaged<'a>;
+
+    fn encode(what: Packaged<'_>) -> String {
+        match what {
+            Packaged::Property { language, key } => format!("language.{language}.{key}"),
+            Packaged::Convention(key) => format!("convention.{key}"),
+            Packaged::Theme(name) => format!("theme.{name}"),
+            Packaged::Snippets(file) => format!("snippets.{file}"),
+            Packaged::Keymap(package) => format!("keymap.{package}"),
+            Packaged::Programs => "programs".into(),
+        }
+    }
+
+    fn decode(text: &str) -> Option<Packaged<'_>> {
+        Some(match text.split_once('.').unwrap_or((text, "")) {
+            ("language", rest) => {
+                let (language, key) = rest.split_once('.')?;
+                Packaged::Property { language, key }
+            }
+            ("convention", key) => Packaged::Convention(key),
+            ("theme", name) => Packaged::Theme(name),
+            ("snippets", file) => Packaged::Snippets(file),
+            ("keymap", package) => Packaged::Keymap(package),
+            ("programs", "") => Packaged::Programs,
+            _ => return None,
+        })
     }
 }
 
@@ -180,18 +211,6 @@ impl Codec for Offer {
 
     fn decode(text: &str) -> Option<Self::Value<'_>> {
         text.split_once(": ")
-    }
-}
-
-impl Codec for ToolRole {
-    type Value<'a> = Self;
-
-    fn encode(role: Self) -> String {
-        role.name().into()
-    }
-
-    fn decode(text: &str) -> Option<Self> {
-        Self::named(text)
     }
 }
 

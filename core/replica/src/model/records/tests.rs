@@ -18,30 +18,20 @@ fn records_have_the_released_encoding() {
             "terminal.seen",
             "2 7",
         ),
-        (
-            TOOL_STANDING.at("a").entry(Standing::Enabled {
-                launch: Launch(2),
-                is_new: true,
-            }),
-            "tool-standing.a",
-            "new 2",
-        ),
-        (
-            TOOL_ROLE.at((ToolRole::Code, "a.b")).entry(Coverage {
-                languages: vec!["c", "go"],
-                ..Coverage::default()
-            }),
-            "tool-role.code.a.b",
-            "\nc go\n",
-        ),
         (OUTPUT_TERMINAL.entry("1"), "terminal.output", "1"),
-        (CLAIM.at(window).entry(("a", "b")), "claim.4", "a: b"),
-        (FROM_FILE.at("a.b").entry("c"), "from-file.a.b", "c"),
         (
-            TOOL_KEYS.at("a").entry(bindings),
-            "keys.a",
-            "F1 A\nF2 B all",
+            PACKAGED.at(Packaged::Theme("a")).entry("b"),
+            "packaged.theme.a",
+            "b",
         ),
+        (CLAIM.at(window).entry(("a", "b")), "claim.4", "a: b"),
+        (
+            CONTINUES.at(GroupId::new(8)).entry(GroupId::new(7)),
+            "continues.8",
+            "7",
+        ),
+        (FROM_FILE.at("a.b").entry("c"), "from-file.a.b", "c"),
+        (LIST_KEYS.entry(bindings), "list.keys", "F1 A\nF2 B all"),
         (
             WIN_INPUT.at(window).entry(WinInput::new(author, true)),
             "win.4",
@@ -112,12 +102,16 @@ fn mirroring_writes_only_differences_within_the_family() {
             .map(|&(key, value)| (key.into(), value.into()))
             .collect()
     };
-    let stored = map(&[("keys.a", "F1 A"), ("keys.b", "F2 B"), ("wrap", "words")]);
-    let wanted = map(&[("keys.b", "F2 B"), ("keys.c", "F3 C")]);
-    let added = TOOL_KEYS.at("c").set(vec![("F3", "C")]);
+    let stored = map(&[
+        ("from-file.a", "1"),
+        ("from-file.b", "2"),
+        ("wrap", "words"),
+    ]);
+    let wanted = map(&[("from-file.b", "2"), ("from-file.c", "3")]);
+    let added = FROM_FILE.at("c").set("3");
     assert_eq!(
-        TOOL_KEYS.mirror(&stored, &wanted),
-        [TOOL_KEYS.at("a").clear(), added]
+        FROM_FILE.mirror(&stored, &wanted),
+        [FROM_FILE.at("a").clear(), added]
     );
 }
 

@@ -4,6 +4,7 @@ use alloc::vec::Vec;
 
 use super::State;
 use crate::ids::ViewId;
+use crate::model::buffer::Buffer;
 use crate::model::entry::BufferKind;
 use crate::model::records;
 
@@ -15,10 +16,16 @@ impl State {
         parent(name).unwrap_or_else(|| self.user_directory())
     }
 
+    /// Returns the top row's buffer, which stores what belongs to the user and to no one file.
+    #[must_use]
+    pub fn top_row(&self) -> Option<&Buffer> {
+        self.buffer(self.buffer_of(ViewId::Top)?)
+    }
+
     /// Returns the root of the session's project, if it has one, and then the added folders.
     #[must_use]
     pub fn project_folders(&self) -> Vec<&str> {
-        let top = self.buffer_of(ViewId::Top).and_then(|id| self.buffer(id));
+        let top = self.top_row();
         let project = top.and_then(|top| records::USER_PROJECT.get(top));
         project.into_iter().chain(self.added_folders()).collect()
     }
@@ -26,7 +33,7 @@ impl State {
     /// Returns the folders that the user has added to the project, each ending in a slash.
     #[must_use]
     pub fn added_folders(&self) -> Vec<&str> {
-        let top = self.buffer_of(ViewId::Top).and_then(|id| self.buffer(id));
+        let top = self.top_row();
         let folders = top.and_then(|top| records::ADDED_FOLDERS.get(top));
         folders.unwrap_or_default()
     }
@@ -34,7 +41,7 @@ impl State {
     /// Returns the directory in which the user last started a UI, ending in a slash.
     #[must_use]
     pub fn user_directory(&self) -> &str {
-        let top = self.buffer_of(ViewId::Top).and_then(|id| self.buffer(id));
+        let top = self.top_row();
         // A session of an earlier release does not have the setting.
         let first_of = |kind| {
             let buffers = self.buffers().filter(|(_, buffer)| buffer.kind() == kind);

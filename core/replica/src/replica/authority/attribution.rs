@@ -174,6 +174,11 @@ impl Authority {
     /// Returns whether it matters which UI decides on a proposal. That UI moves its own focus and
     /// cursor, shows a new panel, and issues the undo group of a hosted tool's edit.
     fn is_personal(&self, proposal: &Proposal) -> bool {
+        // A reaction names its group, and must not take the lease from somebody who is typing.
+        if proposal.reaction().is_some() {
+            return false;
+        }
+
         let state = self.node.state();
         let is_file = |id: BufferId| {
             let buffer = state.buffer(id);

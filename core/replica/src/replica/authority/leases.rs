@@ -274,12 +274,13 @@ impl LeaseChange<'_> {
         Err(ErrorMessage::new(code, message))
     }
 
-    /// Deletes a shard for its holder. A client whose mirror has forked would be closing text that
-    /// it has not seen.
+    /// Deletes a shard for its holder. A client would be closing text that it has not seen if its
+    /// mirror has forked, or if the lease has been away and come back since `epoch`.
     pub(super) fn delete_shard(
         &mut self,
         from: AttachmentId,
         shard: Shard,
+        epoch: Epoch,
         has_forked: bool,
     ) -> Result<(), ErrorMessage> {
         let log = self.node.log();
@@ -287,6 +288,9 @@ impl LeaseChange<'_> {
             (ErrorCode::NotFound, "no such shard")
         } else if shard.is_pinned() || shard == Shard::Layout || !log.is_held_by(shard, from) {
             (ErrorCode::NotLeader, "only a shard's leader can delete it")
+        } else if self.lease(shard).epoch != epoch {
+            let message = "cannot delete the shard because its lease has moved meanwhile";
+            (ErrorCode::Fenced, message)
         } else if has_forked {
             let message = "cannot delete the shard because earlier entries were refused";
             (ErrorCode::Withdrawn, message)

@@ -98,13 +98,14 @@ impl Proposals {
             pending.awaits_resend = false;
             return None;
         }
+        let is_full = self.queue.len() >= limits::PROPOSAL_QUEUE_COUNT_MAX;
         let refusal = if proposal.author != from {
             Refusal::Refused("a proposal's author must be the client that sends it".into())
         } else if let Some(outcome) = self.history.outcome(origin) {
             return Some(outcome.clone());
         } else if is_watcher && !proposal.changes.iter().all(is_recovered_text) {
             Refusal::NotGranted("a watching UI cannot make changes".into())
-        } else if self.queue.len() >= limits::PROPOSAL_QUEUE_COUNT_MAX {
+        } else if is_full && !self.history.is_applied(origin) {
             Refusal::Retry("too many proposals are pending".into())
         } else {
             self.enqueue(now, proposal, slack_ms);
@@ -139,6 +140,11 @@ impl Proposals {
     pub(super) fn assign(&mut self, now: Millis, node: &Node, mut part: Part, to: AttachmentId) {
         part.send(now, node);
         self.assigned.insert((part.origin(), to), part);
+    }
+
+    /// Returns whether an atomic part has been applied, perhaps before a restart (rule 2).
+    pub(super) fn is_in_log(&self, part: &Part) -> bool {
+        part.is_atomic() && self.history.is_applied(part.origin())
     }
 
     /// Returns whether a leader may append an entry for a proposal to a shard (rule 1).

@@ -26,7 +26,7 @@ impl Authority {
         let attachments =
             attachments.map(|(id, it)| (*id, it.kind, it.name.clone(), *id == leader));
         let unsaved = state.buffers().filter(|(_, buffer)| buffer.is_unsaved());
-        let top = state.buffer_of(ViewId::Top).and_then(|id| state.buffer(id));
+        let top = state.top_row();
         SessionInfo {
             id: self.session(),
             label: state.meta().label.clone(),

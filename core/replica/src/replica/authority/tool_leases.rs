@@ -71,6 +71,7 @@ impl Authority {
                 change,
                 Change::Edit { .. }
                     | Change::JoinGroup(..)
+                    | Change::ReactTo(..)
                     | Change::Annotate { .. }
                     | Change::Select { .. }
                     | Change::Dock(..)

@@ -33,7 +33,12 @@ impl Missed {
     }
 
     /// Returns the entries that continue the old node's logs and that the fresh node has.
-    pub(super) fn into_records(self, old: &Node, fresh: &Node) -> Vec<SharedRecord> {
+    pub(super) fn into_records(
+        self,
+        old: &Node,
+        fresh: &Node,
+        has_restarted: bool,
+    ) -> Vec<SharedRecord> {
         let mut chains: BTreeMap<Shard, (Seq, ChainHash)> = BTreeMap::new();
         let to_record = |(shard, bytes): (Shard, Bytes)| {
             let entry = stored::decode_entry(&bytes).ok()?;
@@ -57,6 +62,16 @@ impl Missed {
             };
             (!is_duplicate).then(|| SharedRecord::new(record))
         };
-        self.entries.into_iter().filter_map(to_record).collect()
+        let mut records: Vec<_> = self.entries.into_iter().filter_map(to_record).collect();
+
+        // A restarted daemon may have lost these entries and given their numbers to others. Only a
+        // chain that ends at the snapshot's own mark proves that it has not.
+        if has_restarted {
+            records.retain(|record| {
+                let mark = fresh.log.mark(record.shard);
+                mark.map(|mark| (mark.seq, mark.chain)) == chains.get(&record.shard).copied()
+            });
+        }
+        records
     }
 }

@@ -5,7 +5,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::Node;
-use crate::ids::{BufferId, SERVER};
+use crate::ids::{AttachmentId, BufferId, SERVER};
 use crate::model::decoration::{Diagnostic, Displaced, Kind, Layer, LayerId, Severity};
 use crate::sort::Sort;
 
@@ -13,7 +13,7 @@ use crate::sort::Sort;
 struct Stored {
     layer: Layer,
     /// The number of items of each kind when the layer was set.
-    counts: [usize; Kind::ALL.len()],
+    counts: [usize; Kind::COUNT],
     displaced: Displaced,
     /// The layer on its buffer's draft, while there is one.
     drafted: Option<Layer>,
@@ -23,6 +23,10 @@ struct Stored {
 }
 
 impl Stored {
+    fn has_any(&self, kinds: &[Kind]) -> bool {
+        kinds.iter().any(|kind| self.counts[kind.number()] > 0)
+    }
+
     fn shown(&self) -> &Layer {
         self.drafted.as_ref().unwrap_or(&self.layer)
     }
@@ -68,7 +72,7 @@ impl Store {
             self.layers.remove(&id);
             return;
         };
-        let mut counts = [0; Kind::ALL.len()];
+        let mut counts = [0; Kind::COUNT];
         for item in layer.items() {
             counts[item.kind.number()] += 1;
         }
@@ -148,7 +152,7 @@ impl Store {
 
     /// Returns a buffer's layers, bottom first, on the text that is [shown](Node::shown).
     pub fn layers(&self, buffer: BufferId) -> impl Iterator<Item = &Layer> {
-        self.of_buffer(buffer).map(Stored::shown)
+        self.of_buffer(buffer).map(|(_, stored)| stored.shown())
     }
 
     /// Like [`Self::layers`], but skips those that were set without any item of these kinds.
@@ -157,20 +161,30 @@ impl Store {
         buffer: BufferId,
         kinds: &'a [Kind],
     ) -> impl Iterator<Item = &'a Layer> {
+        self.owned_layers_with(buffer, kinds)
+            .map(|(_, layer)| layer)
+    }
+
+    /// Like [`Self::layers_with`], with the tool of each.
+    pub fn owned_layers_with<'a>(
+        &'a self,
+        buffer: BufferId,
+        kinds: &'a [Kind],
+    ) -> impl Iterator<Item = (AttachmentId, &'a Layer)> {
         self.of_buffer(buffer)
-            .filter(|stored| kinds.iter().any(|kind| stored.counts[kind.number()] > 0))
-            .map(Stored::shown)
+            .filter(|(_, stored)| stored.has_any(kinds))
+            .map(|(id, stored)| (id.tool, stored.shown()))
     }
 
     /// Returns how many diagnostics of a severity a buffer has.
     #[must_use]
     pub fn count(&self, buffer: BufferId, severity: Severity) -> usize {
         self.of_buffer(buffer)
-            .map(|stored| stored.counts[Kind::Diagnostic(severity).number()])
+            .map(|(_, stored)| stored.counts[Kind::Diagnostic(severity).number()])
             .sum()
     }
 
-    fn of_buffer(&self, buffer: BufferId) -> impl Iterator<Item = &Stored> {
+    fn of_buffer(&self, buffer: BufferId) -> impl Iterator<Item = (&LayerId, &Stored)> {
         let first = LayerId {
             buffer,
             tool: SERVER,
@@ -179,7 +193,6 @@ impl Store {
         self.layers
             .range(first..)
             .take_while(move |(id, _)| id.buffer == buffer)
-            .map(|(_, stored)| stored)
     }
 
     /// Returns all diagnostics, sorted by buffer name and position.

@@ -126,7 +126,7 @@ fn a_buffer_keeps_its_window_if_the_replacement_was_never_created() {
 fn a_modified_buffer_that_lost_its_windows_is_shown_again() {
     let (mut world, ui, _, buffer, view) = with_tool();
     let window = Shard::Window(view.window().unwrap());
-    world.receive(ui, ClientMessage::DeleteShard(window));
+    world.receive_deletion(ui, window);
     world.disconnect(ui);
     world.pass(GRACE_UI_MS);
     assert!(is_shown(&world, buffer));

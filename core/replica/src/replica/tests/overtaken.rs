@@ -345,7 +345,7 @@ fn a_watcher_may_only_append_to_recovered() {
 #[test]
 fn the_layouts_leader_repairs_a_half_closed_window() {
     fn is_deletion(message: &ClientMessage) -> bool {
-        matches!(message, ClientMessage::DeleteShard(_))
+        matches!(message, ClientMessage::DeleteShard(..))
     }
     // The daemon gets only some of the deletions, with or without the layout's entries.
     for (has_layout, deletions) in [(true, 1), (true, 2), (false, 1), (false, 2), (false, 3)] {
@@ -375,9 +375,9 @@ fn a_window_without_a_tag_is_replaced_if_its_buffer_exists() {
         let (mut world, first, _, buffer, view) = with_tool();
         let tag = world.state().window(view.window().unwrap()).unwrap().tag;
         world.peer(first).is_held = true;
-        world.receive(first, ClientMessage::DeleteShard(Shard::Buffer(tag)));
+        world.receive_deletion(first, Shard::Buffer(tag));
         if !has_text {
-            world.receive(first, ClientMessage::DeleteShard(Shard::Buffer(buffer)));
+            world.receive_deletion(first, Shard::Buffer(buffer));
         }
         takeover(&mut world, true);
         world.wake(first);

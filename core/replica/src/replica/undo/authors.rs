@@ -4,13 +4,12 @@ use alloc::vec::Vec;
 
 use crate::ids::{AttachmentId, BufferId, GroupId, SERVER};
 use crate::model::buffer::Buffer;
-use crate::model::buffer::history::{Group, Step};
+use crate::model::buffer::history::Group;
 use crate::model::entry::AttachmentKind;
 use crate::model::records::{REDOES, RETURNED_AS, SUCCESSOR, UNDOES};
 use crate::model::state::State;
 use crate::replica::node::Node;
 use crate::replica::sharing;
-use crate::text::edit::{self, Bias};
 
 /// The owner of all groups but those of other UIs. The edits of tools, of scripts and of UIs that
 /// have left belong to every UI.
@@ -56,24 +55,11 @@ impl Author {
     }
 }
 
-/// Returns whether typing at `cursor` continues this UI's last group, although other UIs may
-/// have edited the buffer since, and moved the cursor.
+/// Returns whether a group is this UI's last one, although other UIs may have edited the buffer
+/// since.
 #[must_use]
-pub fn continues_group(node: &Node, id: BufferId, group: GroupId, mut cursor: u64) -> bool {
+pub fn is_last_own_group(node: &Node, id: BufferId, group: GroupId) -> bool {
     let author = Author::new(node.state(), node.attachment());
-    let Some(buffer) = node.shown(id) else {
-        return false;
-    };
-    if author.others.is_empty() || !author.was_last_in(buffer, group) {
-        return false;
-    }
-    for later in buffer.undo_groups().take_while(|it| it.id() != group) {
-        for step in later.iter_steps().rev() {
-            cursor = edit::map(step.splices(), cursor, Bias::Left);
-        }
-    }
-    let last = buffer.undo_groups().find(|it| it.id() == group);
-    let last = last.and_then(|group| group.iter_steps().next_back());
-    let splices = last.map_or(&[][..], Step::splices);
-    splices.iter().any(|splice| splice.at.q1 == cursor)
+    node.shown(id)
+        .is_some_and(|buffer| author.was_last_in(buffer, group))
 }

@@ -63,15 +63,16 @@ pub(super) fn append_inverse(
 ) -> Result<(), NodeError> {
     let first = inverse.splices.first();
     let at = first.map(|splice| Span::at(splice.at.q0 + splice.count()));
-    // An empty edit is appended too, because its group marks the subject as taken back.
-    for splices in edit::steps(inverse.splices) {
-        node.append_edit(id, splices, Some(group))?;
-    }
+    // The link comes first, so that whoever follows the log can tell the edit from typing.
     let links = match direction {
         Direction::Back => UNDOES,
         Direction::Forth => REDOES,
     };
     node.append_buffer(id, links.at(group).set(inverse.subject).into())?;
+    // An empty edit is appended too, because its group marks the subject as taken back.
+    for splices in edit::steps(inverse.splices) {
+        node.append_edit(id, splices, Some(group))?;
+    }
     if let Some(name) = inverse.name {
         let group = Some(group);
         node.append_buffer(id, BufferOp::Name { name, group })?;

@@ -67,7 +67,7 @@ pub fn admit(
         | M::Propose(_)
         | M::Decided { .. }
         | M::CreateShard(_)
-        | M::DeleteShard(_)
+        | M::DeleteShard(..)
         | M::LeaseRequest { .. }
         | M::LeaseRelease { .. }
         | M::HashMark { .. }

@@ -1,6 +1,7 @@
 //! The settings and records that a viewer gets: those that decide how a session looks. The others
 //! can hold command lines, tokens and the names of private files, so a new one is withheld.
 
+use crate::model::packaged::Packaged;
 use crate::model::records::{self, Scope};
 use crate::settings::language::{self, Property};
 
@@ -43,6 +44,9 @@ const BUFFER_RECORDS: [&str; 13] = [
 #[must_use]
 pub fn is_shown(scope: Scope, key: &str) -> bool {
     match scope {
+        Scope::Session if let Some(packaged) = records::PACKAGED.parameter(key) => {
+            matches!(packaged, Packaged::Property { .. } | Packaged::Theme(_))
+        }
         Scope::Session => {
             let of_project = records::PROJECT_SETTING.parameter(key);
             let key = of_project.map_or(key, |(_, key)| key);

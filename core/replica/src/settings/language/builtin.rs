@@ -1,6 +1,8 @@
-//! A row of the built-in table.
+//! The built-in languages, which the build reads from `languages.toml`.
 
 use super::property::Property;
+
+pub(super) const LANGUAGES: &[Language] = include!(concat!(env!("OUT_DIR"), "/languages.rs"));
 
 /// A built-in language, without the user's changes.
 #[derive(Debug, PartialEq, Eq)]
@@ -16,31 +18,6 @@ pub struct Language {
 }
 
 impl Language {
-    pub(super) const fn new(
-        name: &'static str,
-        extensions: &'static str,
-        comment_start: &'static str,
-    ) -> Self {
-        Self {
-            name,
-            comment_start,
-            comment_end: "",
-            extensions,
-            others: &[],
-        }
-    }
-
-    pub(super) const fn closed_by(self, comment_end: &'static str) -> Self {
-        Self {
-            comment_end,
-            ..self
-        }
-    }
-
-    pub(super) const fn with(self, others: &'static [(Property, &'static str)]) -> Self {
-        Self { others, ..self }
-    }
-
     /// Returns one of its own properties. An empty value keeps it from inheriting one.
     pub(super) fn property(&self, property: Property) -> Option<&'static str> {
         match property {

@@ -1,13 +1,13 @@
-//! The built-in languages together with the settings that change them.
+//! The built-in languages together with the packages and settings that change them.
 
 use alloc::vec::Vec;
 use core::ops::Bound;
 
-use super::builtin::Language;
+use super::builtin::{LANGUAGES, Language};
 use super::property::Property;
-use super::table::LANGUAGES;
 use crate::model::buffer::Buffer;
-use crate::model::records::{PROJECT_ID, PROJECT_SETTING};
+use crate::model::packaged::Packaged;
+use crate::model::records::{PACKAGED, PROJECT_ID, PROJECT_SETTING};
 use crate::model::state::State;
 use crate::model::switch::truth;
 
@@ -20,6 +20,8 @@ const LIKE_COUNT_MAX: usize = 8;
 pub struct Languages<'a> {
     /// The project's settings, and then the session's that name a language.
     overrides: Vec<Override<'a>>,
+    /// The properties from packages. They change the table, so every setting comes before them.
+    packaged: Vec<Override<'a>>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -64,14 +66,25 @@ impl<'a> Languages<'a> {
                 value,
             }
         });
+        let packaged = PACKAGED
+            .members(meta)
+            .filter_map(|(what, value)| match what {
+                Packaged::Property { language, key } => Some(Override {
+                    language: Some(language),
+                    key,
+                    value,
+                }),
+                _ => None,
+            });
         Self {
             overrides: overrides.collect(),
+            packaged: packaged.collect(),
         }
     }
 
     /// Returns the name of every language. One that settings change appears more than once.
     pub fn names(&self) -> impl Iterator<Item = &'a str> {
-        let own = self.overrides.iter().filter_map(|it| it.language);
+        let own = self.changes().filter_map(|it| it.language);
         LANGUAGES.iter().map(|language| language.name).chain(own)
     }
 
@@ -151,7 +164,7 @@ impl<'a> Languages<'a> {
 
     /// Returns the languages that have a property in the settings, and its values.
     pub(super) fn configured(&self, list: Property) -> impl Iterator<Item = (&'a str, &'a str)> {
-        let all = self.overrides.iter().filter(move |it| it.key == list.key());
+        let all = self.changes().filter(move |it| it.key == list.key());
         all.filter_map(|it| {
             let name = it.language?;
             Some((builtin(name).map_or(name, |known| known.name), it.value))
@@ -167,16 +180,37 @@ impl<'a> Languages<'a> {
     /// A misspelled name in a setting such as `language.js.wrap` must not hide the alias.
     fn is_defined(&self, name: &str) -> bool {
         let has = |property: &Property| self.setting(Some(name), property.key()).is_some();
-        builtin(name).is_some() || Property::ALL.iter().any(has)
+        let is_packaged = self.packaged.iter().any(|it| it.is_for(name));
+        builtin(name).is_some() || is_packaged || Property::ALL.iter().any(has)
+    }
+
+    fn changes(&self) -> impl Iterator<Item = &Override<'a>> {
+        self.overrides.iter().chain(&self.packaged)
     }
 
     fn own(&self, language: &str, property: Property) -> Option<&'a str> {
         let configured = |property: Property| self.setting(Some(language), property.key());
-        match configured(property) {
+        let packaged = |property: Property| {
+            let mut all = self.packaged.iter();
+            Some(
+                all.find(|it| it.key == property.key() && it.is_for(language))?
+                    .value,
+            )
+        };
+        let from = |source: &dyn Fn(Property) -> Option<&'a str>| match source(property) {
             // The two marks of a comment belong together.
-            None if property == Property::CommentEnd => configured(Property::Comment).map(|_| ""),
+            None if property == Property::CommentEnd => source(Property::Comment).map(|_| ""),
             value => value,
-        }
-        .or_else(|| builtin(language)?.property(property))
+        };
+        from(&configured)
+            .or_else(|| from(&packaged))
+            .or_else(|| builtin(language)?.property(property))
+    }
+}
+
+impl Override<'_> {
+    fn is_for(&self, language: &str) -> bool {
+        self.language
+            .is_some_and(|own| own.eq_ignore_ascii_case(language))
     }
 }

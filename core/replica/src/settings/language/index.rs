@@ -5,9 +5,8 @@ use alloc::vec::Vec;
 
 use once_cell::race::OnceBox;
 
-use super::builtin::Language;
+use super::builtin::{LANGUAGES, Language};
 use super::property::Property;
-use super::table::LANGUAGES;
 
 const SEPARATORS: [char; 2] = ['/', '.'];
 

@@ -2,7 +2,7 @@
 
 use alloc::collections::BTreeSet;
 
-use super::table::LANGUAGES;
+use super::builtin::LANGUAGES;
 use super::{Languages, Property, detect_in};
 
 #[test]

@@ -201,8 +201,9 @@ fn scroll(ctx: &mut Context, view: ViewId, position: u64) {
 
 #[cfg(test)]
 mod tests {
+    use apex_replica::model::card::ToolCard;
     use apex_replica::model::entry::AttachmentKind;
-    use apex_replica::model::records::{TOOL_STANDING, TOOL_WORDS};
+    use apex_replica::model::records::TOOL_CARD;
     use apex_replica::model::tool::{Launch, Standing};
     use apex_replica::protocol::ErrorCode;
     use apex_replica::protocol::event::Topic;
@@ -255,8 +256,10 @@ mod tests {
             is_new: true,
         };
         for (tool, word) in [("lint", "Lint"), ("notes", "Note")] {
-            ctx.append_meta(TOOL_STANDING.at(tool).set(standing).into());
-            ctx.append_meta(TOOL_WORDS.at(tool).set(vec![word]).into());
+            let mut card = ToolCard::default();
+            card.profile.standing = Some(standing);
+            card.words.push(word);
+            ctx.append_meta(TOOL_CARD.at(tool).set(card).into());
             ctx.compiling.push(tool.into());
         }
 

@@ -1,7 +1,7 @@
 //! The process service: shell commands and builds, whose output goes to a window.
 
 mod build;
-mod packages;
+mod builders;
 mod reader;
 mod variables;
 
@@ -165,7 +165,7 @@ impl Processes {
     fn build(&mut self, ctx: &mut Context, reply: &Reply, mut run: Run) -> Response {
         let window = Destination::Build.window(&run.directory);
         build::keep_package(&mut run, &window, &mut self.built_from);
-        run.command = build::choose_command(ctx, &run)?;
+        run.command = build::choose_command(ctx, &run, self.trust.as_ref())?;
         // A virtual environment could replace any program, so it needs trust.
         if let Some(venv) = build::virtual_environment(&run)
             && self

@@ -32,7 +32,7 @@ use tokio::sync::{mpsc, oneshot};
 use tokio::task::JoinSet;
 use tokio::time::Instant;
 
-use self::access::{is_ui, may_type};
+use self::access::{Refusal, is_ui, may_type};
 use self::activity::Activities;
 use self::owned::OwnedTerminals;
 pub(in crate::session) use self::relay::subscribe;
@@ -215,16 +215,18 @@ impl Terminals {
         reply: &Reply,
         request: TerminalRequest,
     ) {
+        match access::refusal(ctx, reply.attachment, &request) {
+            Some(Refusal::Answer(error)) => return ctx.answer(reply, Err(error)),
+            Some(Refusal::Report(error)) => return send_error(ctx, reply, error),
+            None => {}
+        }
+
         let answer = match request {
             TerminalRequest::Input(input) => match self.input(ctx, reply, &input) {
                 Some(answer) => answer,
                 None => return,
             },
             TerminalRequest::WindowInput(window, keys) => relay::forward(ctx, reply, window, keys),
-            _ if ctx.authority.is_watcher(reply.attachment) => {
-                let message = "a watching UI cannot make changes; take over first";
-                Err(ErrorMessage::new(ErrorCode::Denied, message))
-            }
             TerminalRequest::Open(run, size) => self.open(ctx, reply, &run, size, None),
             TerminalRequest::OpenForTool(program) => match self.open_for_tool(ctx, reply, &program)
             {
@@ -236,10 +238,6 @@ impl Terminals {
             }
             TerminalRequest::RestartShell(term) => restart::prepare(ctx.state(), term)
                 .and_then(|it| self.open(ctx, reply, &it.run, it.size, Some(&it.text))),
-            _ if !may_type(ctx, reply.attachment) => {
-                let message = "another UI leads the session: take over first, then type";
-                return send_error(ctx, reply, ErrorMessage::new(ErrorCode::NotLeader, message));
-            }
             TerminalRequest::Type(term, bytes) => {
                 self.on_input(ctx, reply.attachment, term, &bytes);
                 if let Some(Err(error)) = self.open.get(&term).map(|it| it.keys.put(&bytes)) {

@@ -1,10 +1,12 @@
 //! The tool service: the session's side of the tool host, and of the channel between tools and UIs.
 
+mod cards;
 mod decorations;
 mod feed;
-mod grants;
 mod leases;
+mod long_calls;
 mod markers;
+mod packages;
 mod unread;
 
 use std::collections::BTreeSet;
@@ -24,7 +26,9 @@ use tokio::task::JoinSet;
 use self::decorations::Decorations;
 use self::feed::Feed;
 use self::leases::Leases;
+use self::long_calls::LongCalls;
 use self::markers::Markers;
+use self::packages::PackageNotices;
 use self::unread::UnreadOutput;
 use crate::channels::decorations::Update;
 use crate::channels::reply::{Peer, Reply};
@@ -32,23 +36,15 @@ use crate::channels::session_link::SessionLink;
 use crate::channels::tool_channel::{Channel, UI_MESSAGE_LEN_MAX};
 use crate::channels::tool_host::{SessionOpened, ToolHandle, ToolHostMessage};
 use crate::mailbox::Mailbox;
-use crate::session::context::{Context, Then};
+use crate::session::context::{Context, InToolHost, Then};
 
 #[derive(Debug)]
 pub(in crate::session) enum Event {
     Decorations(Update),
-    GrantsChanged,
+    InventoryChanged,
     MarkersChanged,
     /// The tool host, which fell behind, has processed every record that it was sent.
     CaughtUp,
-}
-
-/// The state of the session, as the tool host was last told it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum InHost {
-    Unknown,
-    Used,
-    Unused,
 }
 
 #[derive(Debug)]
@@ -58,8 +54,9 @@ pub(in crate::session) struct Tools {
     feed: Feed,
     decorations: Decorations,
     leases: Leases,
+    pub(in crate::session) long_calls: LongCalls,
     markers: Markers,
-    presence: InHost,
+    package_notices: PackageNotices,
     /// Watches the grants until it is dropped.
     _watch: JoinSet<()>,
 }
@@ -76,9 +73,10 @@ impl Tools {
         let unread = UnreadOutput::new(link.terminal_readers.clone());
         let feed = Feed::new(host.clone(), link.buffers.clone(), unread, caught_up);
         let markers = Markers::new(mailbox.map(|()| Event::MarkersChanged));
-        let (mut watch, mut grants) = (JoinSet::new(), host.grants().subscribe());
+        let mut watch = JoinSet::new();
+        let mut inventory = host.inventory.subscribe();
         watch.spawn(async move {
-            while mailbox.post(Event::GrantsChanged) && grants.changed().await.is_ok() {}
+            while mailbox.post(Event::InventoryChanged) && inventory.changed().await.is_ok() {}
         });
         Self {
             host,
@@ -86,8 +84,9 @@ impl Tools {
             decorations: Decorations::new(link.channel.clone()),
             link,
             leases: Leases::default(),
+            long_calls: LongCalls::default(),
             markers,
-            presence: InHost::Unknown,
+            package_notices: PackageNotices::default(),
             _watch: watch,
         }
     }
@@ -95,30 +94,28 @@ impl Tools {
     /// Records the tools in a session that has no followers yet.
     pub(in crate::session) fn start(&mut self, ctx: &mut Context) {
         ctx.awaited_tools = self.host.awaited.clone();
-        grants::start(ctx, &self.host);
+        cards::start(ctx, &self.host);
         self.markers.advance(ctx);
     }
 
-    /// Has the tool host run the session's tools, unless it does already. Returns whether they
-    /// have to start.
-    pub(in crate::session) fn resume(&mut self) -> bool {
+    /// Has the tool host run the session's tools, unless it does already.
+    pub(in crate::session) fn resume(&self, ctx: &mut Context) {
         let session = self.link.session.id;
-        match std::mem::replace(&mut self.presence, InHost::Used) {
-            InHost::Unknown => {
+        match std::mem::replace(&mut ctx.in_tool_host, InToolHost::Used) {
+            InToolHost::Unknown => {
                 let link = self.link.clone();
                 let opened = SessionOpened { session, link };
                 self.host.send(ToolHostMessage::SessionOpened(opened));
             }
-            InHost::Unused => self.host.send(ToolHostMessage::SessionUsed(session)),
-            InHost::Used => return false,
+            InToolHost::Unused => self.host.send(ToolHostMessage::SessionUsed(session)),
+            InToolHost::Used => {}
         }
-        true
     }
 
     /// Lets the tool host stop the session's tools.
-    pub(in crate::session) fn suspend(&mut self) {
-        if self.presence != InHost::Unknown {
-            self.presence = InHost::Unused;
+    pub(in crate::session) fn suspend(&self, ctx: &mut Context) {
+        if ctx.in_tool_host != InToolHost::Unknown {
+            ctx.in_tool_host = InToolHost::Unused;
             let session = self.link.session.id;
             self.host.send(ToolHostMessage::SessionUnused(session));
         }
@@ -160,8 +157,11 @@ impl Tools {
     pub(in crate::session) fn event(&mut self, ctx: &mut Context, event: Event) {
         match event {
             Event::Decorations(update) => self.decorations.apply(ctx.authority.node(), update),
-            Event::GrantsChanged => {
-                grants::publish(ctx, &self.host);
+            Event::InventoryChanged => {
+                cards::publish(ctx, &self.host);
+                let inventory = self.host.inventory.borrow().clone();
+                self.package_notices
+                    .update(ctx, &inventory, self.link.session.id);
                 // A command that has waited for a role must also see where that applies.
                 self.markers.outdate();
                 self.markers.advance(ctx);
@@ -174,6 +174,7 @@ impl Tools {
 
     pub(in crate::session) fn advance(&mut self, ctx: &mut Context) {
         self.leases.advance(ctx);
+        self.long_calls.advance(ctx);
         self.markers.advance(ctx);
     }
 

@@ -1,4 +1,4 @@
-//! The tools on offer: the examples, and those of the catalogues in the user's `catalogues.toml`.
+//! The tools on offer: the built-in ones, and those of the catalogues in `catalogues.toml`.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -12,7 +12,7 @@ use super::index::{self, IndexEntry};
 use crate::hash;
 use crate::packages::install::Pin;
 use crate::packages::package::Package;
-use crate::packages::script;
+use crate::packages::{built_in, script, watch};
 
 const CONFIG: &str = "catalogues.toml";
 const BUILT_IN: &str = "built-in";
@@ -38,11 +38,14 @@ impl Catalogues {
     pub(super) fn read(paths: &Paths) -> Self {
         let mut all = Self::default();
         let plugins = paths.plugins();
-        let written = script::write_support_files(&plugins).map_err(|error| error.to_string());
+        let written = script::write_support_files(&plugins)
+            .and_then(|()| script::write_files(&plugins, built_in::FILES))
+            .map_err(|error| error.to_string());
+        let entries = written.and_then(|()| Ok(examples()?.into_iter().chain(packages(&plugins)?)));
         all.add(
             BUILT_IN,
             &plugins.to_string_lossy(),
-            written.and_then(|()| examples()),
+            entries.map(Iterator::collect),
         );
         let config = paths.config_dir.join(CONFIG);
         let places = places(&config).unwrap_or_else(|why| {
@@ -198,6 +201,20 @@ fn examples() -> Result<Vec<IndexEntry>, String> {
         })
     };
     scripts.map(entry).collect()
+}
+
+/// Describes the built-in packages, once they have been written to the plugin directory.
+fn packages(plugins: &Path) -> Result<Vec<IndexEntry>, String> {
+    let entry = |(name, file, _): (&str, &str, &str)| {
+        let contents = watch::read(&plugins.join(file))?;
+        Ok(IndexEntry {
+            name: name.into(),
+            file: file.into(),
+            sha256: contents.sha256,
+            manifest: contents.manifest?,
+        })
+    };
+    built_in::manifests().map(entry).collect()
 }
 
 #[cfg(test)]

@@ -70,7 +70,8 @@ impl Packed {
         let text = watch::embedded_manifest(&bytes)
             .ok_or("it has no embedded manifest; its author must run `apex tool pack`")??;
         let package = Package::new(sha256, text)?.for_file(&bytes)?;
-        if !filters::is_filter(&bytes) {
+        let is_data = !package.manifest.data.is_empty() && sections::lacks_code(&bytes);
+        if !filters::is_filter(&bytes) && !is_data {
             check(None, &bytes, &package)?;
         }
         Ok(Self { bytes, package })

@@ -87,8 +87,11 @@ pub(super) fn search(
         let text = format!("{} {} {}", tool.name, tool.label(), tool.summary).to_lowercase();
         words.split_whitespace().all(|word| text.contains(word))
     };
+    let mut tools = Vec::from_iter(tools.into_values().filter(matches));
+    // The many packages for languages would hide the tools.
+    tools.sort_by_key(|tool| !tool.languages.is_empty());
     Ok(Listing {
-        tools: tools.into_values().filter(matches).collect(),
+        tools,
         problems: catalogues
             .problems
             .iter()
@@ -109,9 +112,16 @@ fn available(name: &str, package: &Package, origin: &str) -> ListedTool {
         state: ToolState::Available,
         summary: plain(&manifest.summary, prompt::SUMMARY_LEN_MAX),
         origin: plain(origin, TEXT_LEN_MAX),
-        permissions: prompt::describe_all(&manifest.wants, |_| ""),
+        permissions: [
+            manifest.data.describe(),
+            prompt::describe_all(&manifest.wants, |_| ""),
+        ]
+        .concat(),
+        has_optional: manifest.wants.iter().any(|want| want.is_optional),
+        terms: request::terms(package, &[]),
         keys: keys.map(|it| plain(&it, TEXT_LEN_MAX)).collect(),
         update: None,
         is_removable: false,
+        languages: manifest.languages.clone(),
     }
 }

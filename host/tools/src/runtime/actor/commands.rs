@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use apex_commands::exec;
-use apex_config::fallbacks;
-use apex_replica::ids::{ExecId, ViewId};
+use apex_commands::exec::route::fallbacks;
+use apex_replica::ids::{AttachmentId, ExecId, ViewId};
 use apex_replica::model::buffer::{Buffer, errors_name};
 use apex_replica::model::entry::{AttachmentKind, Exec};
 use apex_replica::model::state::State;
@@ -26,6 +26,8 @@ const RUNNING_COUNT_MAX: usize = 1024;
 pub(super) struct RunningCommands(BTreeMap<u64, Running>);
 
 struct Running {
+    name: String,
+    asked_by: AttachmentId,
     errors_window: String,
     /// The output so far, if a script ran the command.
     script_output: Option<String>,
@@ -33,6 +35,14 @@ struct Running {
     has_fallback: bool,
     /// The UI whose keys wait for the command.
     caller: Option<Caller>,
+}
+
+/// An unfinished command, as the session lists it during a long call.
+pub(super) struct Work {
+    pub(super) call: u64,
+    pub(super) name: String,
+    pub(super) asked_by: AttachmentId,
+    pub(super) is_for_script: bool,
 }
 
 impl RunningCommands {
@@ -48,12 +58,24 @@ impl RunningCommands {
         let is_script = caller.is_some_and(|caller| caller.kind != AttachmentKind::Ui);
         let word = exec.text.split_whitespace().next().unwrap_or_default();
         let command = Running {
+            name: word.to_owned(),
+            asked_by: exec.asked_by,
             errors_window: errors_window(exec, state),
             script_output: is_script.then(String::new),
             has_fallback: is_script && fallbacks::may_follow(state, word, exec.view),
             caller: origin.map(|origin| (exec.asked_by, origin.request)),
         };
         self.0.insert(exec.id.raw(), command);
+    }
+
+    /// Describes a call that works on a command, unless that has finished.
+    pub(super) fn work_on(&self, call: u64) -> Option<Work> {
+        self.0.get(&call).map(|command| Work {
+            call,
+            name: command.name.clone(),
+            asked_by: command.asked_by,
+            is_for_script: command.script_output.is_some(),
+        })
     }
 
     pub(super) fn print(&mut self, call: u64, text: String, pending: &mut PendingRequests) {

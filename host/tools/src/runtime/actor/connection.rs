@@ -69,6 +69,7 @@ impl<'a> Connection<'a> {
             permissions: tool.permissions.clone(),
             log: Arc::clone(&tool.log),
             counters: Arc::default(),
+            suspects: Arc::default(),
             services: config.services.clone(),
             owner: tool.owner.clone(),
             trust: config.trust.clone(),

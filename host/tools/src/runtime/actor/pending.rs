@@ -136,7 +136,7 @@ impl PendingRequests {
     fn settle_commands(&mut self, key: &str, meta: &Meta) {
         let names: Vec<String> = if let Some(name) = records::COMMAND.parameter(key) {
             Vec::from_iter(self.offers.contains_key(name).then(|| name.into()))
-        } else if let Some(tool) = records::BUNDLED_TOOL.parameter(key) {
+        } else if let Some(tool) = records::TOOL_CARD.parameter(key) {
             let names = self.offers.keys();
             names
                 .filter(|it| holder(meta, it) == Some(tool))
@@ -627,6 +627,7 @@ mod tests {
             port: ToolPort::new(&link, ConnectionId::new(1)),
             link,
             counters: Arc::default(),
+            suspects: Arc::default(),
             services: Directory::default(),
             owner: None,
         })

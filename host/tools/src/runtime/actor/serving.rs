@@ -42,12 +42,19 @@ impl Serving {
         self.0.remove(&call);
     }
 
-    /// Returns the command that has started the operation on which a callback reports.
+    /// Returns the command that a callback most likely serves.
     pub(super) fn of_callback(&self, callback: &Callback) -> Option<u64> {
+        let is_from_program = matches!(callback, Callback::Child(..));
+        let guess = || self.sole_asker().filter(|_| is_from_program);
+        self.awaiter(callback).or_else(guess)
+    }
+
+    /// Returns the command that has started the operation on which a callback reports.
+    pub(super) fn awaiter(&self, callback: &Callback) -> Option<u64> {
         match *callback {
             Callback::Decided(id, _) => self.starter(Work::Proposal(id)),
             Callback::Timer(tag) => self.starter(Work::Timer(tag)),
-            Callback::Child(id, _) => self.starter(Work::Child(id)).or_else(|| self.sole_asker()),
+            Callback::Child(id, _) => self.starter(Work::Child(id)),
             Callback::Listed(id, _)
             | Callback::Matched(id, _)
             | Callback::Changed(id, _)

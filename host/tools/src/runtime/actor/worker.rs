@@ -1,5 +1,6 @@
 //! The event loop of one instance: it makes one call at a time, and commits each call's effects.
 
+use std::pin::pin;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
@@ -27,6 +28,7 @@ use super::connection::Connection;
 use super::consoles;
 use super::execs::Execs;
 use super::feed::{Attempt, Feed, Step};
+use super::long_call::Attendant;
 use super::pending::PendingRequests;
 use super::renewal::Usage;
 use super::serving::Serving;
@@ -44,7 +46,7 @@ use crate::runtime::exports::{Callback, HeldPut};
 use crate::runtime::files::{Changed, Files};
 use crate::runtime::guest::Guest;
 use crate::runtime::imports::HighlightJob;
-use crate::runtime::instance::Instance;
+use crate::runtime::instance::{Budget, Instance};
 use crate::runtime::replica::Batch;
 use crate::runtime::requests::Pending;
 use crate::runtime::side_event::{BatchItem, SideEvent};
@@ -309,6 +311,19 @@ impl<'w, 'a> Worker<'w, 'a> {
         consoles::follow(self.pending, guest, &self.feed.state);
     }
 
+    /// Returns the instance and the attendant for a call, which may work on a command.
+    fn call_for(&mut self, command: Option<u64>) -> (&mut Instance, Attendant<'_, 'a>) {
+        // Nobody could cancel a call in a dry run.
+        let command = command.filter(|_| !self.config.is_dry_run());
+        let attendant = Attendant {
+            work: command.and_then(|call| self.running.work_on(call)),
+            connection: self.connection,
+            pending: self.pending,
+            running: &mut self.running,
+        };
+        (&mut self.instance, attendant)
+    }
+
     /// Performs the effects of the call that returned. Its messages wait in `pending`.
     async fn commit(&mut self) -> Result<(), End> {
         self.save_values().await;
@@ -521,13 +536,26 @@ impl<'w, 'a> Worker<'w, 'a> {
 
     /// Delivers a batch, unless the tool has no export for any of it.
     async fn apply(&mut self, entries: Vec<BatchItem>) -> Result<(), End> {
+        self.apply_for(None, entries).await
+    }
+
+    /// Like [`Self::apply`], for events that a command has waited for.
+    async fn apply_for(
+        &mut self,
+        command: Option<u64>,
+        entries: Vec<BatchItem>,
+    ) -> Result<(), End> {
         let receivers = self.instance.receivers();
         if !entries.iter().any(|item| receivers.receives(item)) {
             return Ok(());
         }
         self.enter();
         let (config, count) = (self.config, entries.len() as u64);
-        let answer = self.instance.apply(entries).await?;
+        let (instance, attendant) = self.call_for(command);
+        let budget = attendant.budget();
+        let answer = attendant
+            .attend(pin!(instance.apply(entries, budget)))
+            .await?;
         config.status.entries.fetch_add(count, Ordering::Relaxed);
         if let Err(error) = answer {
             let (name, message) = (
@@ -546,7 +574,7 @@ impl<'w, 'a> Worker<'w, 'a> {
         guest.state.clone_from(&self.feed.state);
         for (call, event) in imports::input_events(guest, ui, message) {
             let served = std::mem::replace(&mut self.pending.command, call);
-            self.apply(vec![event]).await?;
+            self.apply_for(call, vec![event]).await?;
             self.pending.command = served;
         }
         Ok(())
@@ -649,7 +677,9 @@ impl<'w, 'a> Worker<'w, 'a> {
             return self.call(&callback).await;
         };
         self.enter();
-        if !may_hook(self.instance.guest(), put) || self.instance.callback(&callback).await? {
+        if !may_hook(self.instance.guest(), put)
+            || self.instance.callback(&callback, Budget::Usual).await?
+        {
             self.instance.guest().continue_put(put.id);
         }
         self.commit().await
@@ -657,7 +687,20 @@ impl<'w, 'a> Worker<'w, 'a> {
 
     async fn call(&mut self, callback: &Callback) -> Result<(), End> {
         self.enter();
-        self.instance.callback(callback).await?;
+        let command = match callback {
+            // The command has opened the dialog.
+            Callback::Overlay(
+                overlay::Event::Picked(..)
+                | overlay::Event::Submitted(..)
+                | overlay::Event::Cancelled(_),
+            ) => self.pending.command,
+            _ => self.serving.awaiter(callback),
+        };
+        let (instance, attendant) = self.call_for(command);
+        let budget = attendant.budget();
+        attendant
+            .attend(pin!(instance.callback(callback, budget)))
+            .await?;
         self.pending.command = self.serving.of_callback(callback).or(self.pending.command);
         self.commit().await?;
         self.pending.command = None;
@@ -757,8 +800,13 @@ impl<'w, 'a> Worker<'w, 'a> {
         if let Some(at) = self.instance.guest().calls.primary(call, &self.feed.state) {
             executed.body_selection = at.into();
         }
-        let answer = self.instance.run(name, &executed).await;
-        let answer = answer.inspect_err(|crash| {
+        let (instance, attendant) = self.call_for(Some(call));
+        let budget = attendant.budget();
+        let answer = attendant
+            .attend(pin!(instance.run(name, &executed, budget)))
+            .await;
+        let answer = answer.inspect_err(|end| {
+            let End::Crashed(crash) = end else { return };
             let tool = &self.config.tool.name;
             let error = format!("{crash}; see `apex tool log {tool}` for its output");
             let result = CommandResult::new(Some(error));

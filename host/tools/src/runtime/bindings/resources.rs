@@ -26,7 +26,7 @@ where
     D: HostWithStore<T>,
     for<'a> D::Data<'a>: Host,
 {
-    let mut interface = linker.instance("apex:tool/resources@1.5.0")?;
+    let mut interface = linker.instance("apex:tool/resources@1.6.0")?;
     let skip = move |mut store: StoreContextMut<'_, T>, (buffer, is_skipped)| {
         host(store.data_mut()).skip_edits(buffer, is_skipped);
         Ok(())

@@ -1,7 +1,7 @@
 //! The lines of a replay for what a tool shows in UIs, and for its requests to the daemon.
 
 use apex_daemon::channels::decorations::Change;
-use apex_replica::model::decoration::{Item, Kind, Layer};
+use apex_replica::model::decoration::{ButtonPlace, Item, Kind, Layer};
 use apex_replica::protocol::call::Step;
 use apex_replica::protocol::channel::ToUi;
 use apex_replica::protocol::comparison::{ComparisonRequest, Content};
@@ -38,8 +38,14 @@ fn decoration(layer: &Layer, item: &Item) -> String {
         Kind::Conceal => "conceal",
         Kind::Ghost => "ghost",
         Kind::Pinned => "pinned",
+        Kind::Button(ButtonPlace::Above) => "button-above",
+        Kind::Button(ButtonPlace::LineEnd) => "button-line-end",
+        Kind::Button(ButtonPlace::QuickFix) => "quick-fix",
     };
     let mut line = format!("  #{},#{} {kind}", item.at.q0, item.at.q1);
+    if let Some((label, command)) = item.label_and_command() {
+        return format!("{line} {label:?} {command:?}");
+    }
     let has_style = !matches!(item.kind, Kind::Diagnostic(_)) && !item.kind.is_fold();
     if let Some(style) = layer.styles().get(item.style).filter(|_| has_style) {
         line += &format!(" {style:?}");

@@ -9,6 +9,7 @@ use apex_replica::model::records::{PROJECT_SETTING, PathDigest};
 use apex_replica::model::tool::ToolRole;
 use toml::Value;
 
+use crate::packages::data::Job;
 use crate::permissions::programs::Program;
 use crate::runtime::bindings::wit::config::{Host, Member, TomlValue, UserFile};
 use crate::runtime::bindings::{Code, Result};
@@ -16,6 +17,9 @@ use crate::runtime::guest::{Guest, Identity};
 
 /// The `process.run` scope that stands for the user's command lines.
 const CONFIGURED: &str = "@configured";
+const COMMAND_KEY: &str = "command";
+/// The key of a command line that only `apex doctor` runs.
+const CHECK_KEY: &str = "check";
 
 impl Host for Guest {
     fn read(&mut self) -> Result<UserFile> {
@@ -115,8 +119,19 @@ pub(super) fn project_servers(guest: &Guest, project: PathDigest) -> Option<Stri
     Some(servers::text(own))
 }
 
-/// Returns what to check against the tool's permissions: `@configured` if only the user's file or
-/// the project's settings allow the program, and otherwise the program itself.
+/// Returns the tables that packages have for this tool's roles.
+fn packaged_tables(identity: &Identity) -> Vec<String> {
+    let supplied = identity.supplies().get();
+    let jobs = Job::ALL
+        .into_iter()
+        .filter(|job| identity.provides(job.role()));
+    jobs.flat_map(|job| supplied.tables_for(job))
+        .map(String::from)
+        .collect()
+}
+
+/// Returns what to check against the tool's permissions: `@configured` if only the user's file, a
+/// package or the project's settings allow the program, and otherwise the program itself.
 pub(super) fn permission_subject(guest: &Guest, program: &Program) -> Program {
     let identity = &guest.identity;
     let configured = Program {
@@ -124,10 +139,7 @@ pub(super) fn permission_subject(guest: &Guest, program: &Program) -> Program {
         ..program.clone()
     };
     let is_granted = |program: &Program| identity.permissions.needs_trust(program, "").is_ok();
-    let is_listed = |text: String| {
-        let table = text.parse().map(Value::Table);
-        table.is_ok_and(|table| lists(&table, &program.words))
-    };
+    let is_listed = |text: String| file_lists(&text, COMMAND_KEY, program);
     let of_project = || {
         let root = project::root(&program.directory)?;
         project_servers(guest, PathDigest::of(&name_of(root)))
@@ -135,6 +147,7 @@ pub(super) fn permission_subject(guest: &Guest, program: &Program) -> Program {
     if !is_granted(program)
         && is_granted(&configured)
         && (read(identity).is_ok_and(|file| is_listed(file.text))
+            || packaged_tables(identity).into_iter().any(is_listed)
             || of_project().is_some_and(is_listed))
     {
         return configured;
@@ -142,26 +155,67 @@ pub(super) fn permission_subject(guest: &Guest, program: &Program) -> Program {
     program.clone()
 }
 
-fn lists(value: &Value, command: &[String]) -> bool {
+/// Returns `@configured` in place of a program that `apex doctor` may run under that scope. A table
+/// can list it as its `command` or as its `check`.
+pub(crate) fn configured_for_trial(
+    identity: &Identity,
+    program: &Program,
+    project_servers: &str,
+) -> Option<Program> {
+    let mut texts = packaged_tables(identity);
+    texts.extend(read(identity).map(|file| file.text));
+    texts.push(project_servers.into());
+
+    let has = |key| texts.iter().any(|text| file_lists(text, key, program));
+    let is_listed = has(COMMAND_KEY) || has(CHECK_KEY);
+    is_listed.then(|| Program {
+        words: vec![CONFIGURED.into()],
+        ..program.clone()
+    })
+}
+
+fn file_lists(text: &str, key: &str, program: &Program) -> bool {
+    let table = text.parse().map(Value::Table);
+    table.is_ok_and(|table| lists(&table, key, &program.words))
+}
+
+fn lists(value: &Value, key: &str, command: &[String]) -> bool {
     match value {
         Value::Table(table) => {
-            let listed = table.get("command").and_then(Value::as_array);
+            let listed = table.get(key).and_then(Value::as_array);
             listed.is_some_and(|it| covers(it, command))
-                || table.values().any(|item| lists(item, command))
+                || table.values().any(|item| lists(item, key, command))
         }
-        Value::Array(items) => items.iter().any(|item| lists(item, command)),
+        Value::Array(items) => items.iter().any(|item| lists(item, key, command)),
         _ => false,
     }
 }
 
 /// A last word `...` after the program allows further arguments.
 fn covers(listed: &[Value], command: &[String]) -> bool {
-    let listed: Vec<_> = listed.iter().map(Value::as_str).collect();
-    let command: Vec<_> = command.iter().map(|it| Some(it.as_str())).collect();
-    match listed.as_slice() {
-        [start @ .., Some("...")] if !start.is_empty() => command.starts_with(start),
-        _ => listed == command,
+    let matches = |words: &[Value], given: &[String]| {
+        let mut pairs = words.iter().zip(given);
+        words.len() == given.len()
+            && pairs.all(|(it, word)| it.as_str().is_some_and(|it| stands_for(it, word)))
+    };
+    match listed {
+        [start @ .., last] if last.as_str() == Some("...") && !start.is_empty() => command
+            .get(..start.len())
+            .is_some_and(|given| matches(start, given)),
+        _ => matches(listed, command),
     }
+}
+
+/// `{path}` in an argument stands for any absolute path, and `{edition}` for a number. No program
+/// can take either for an option.
+fn stands_for(listed: &str, word: &str) -> bool {
+    let in_place_of = |placeholder| {
+        let (before, after) = listed.split_once(placeholder)?;
+        word.strip_prefix(before)?.strip_suffix(after)
+    };
+    listed == word
+        || in_place_of("{path}").is_some_and(|path| path.starts_with('/'))
+        || in_place_of("{edition}").is_some_and(|edition| edition.parse::<u32>().is_ok())
 }
 
 #[cfg(test)]
@@ -172,12 +226,21 @@ mod tests {
     fn only_whole_command_lines_are_listed() {
         let text = "[a.b]\ncommand = ['x', '*']\ncheck = ['z']\n[[c]]\ncommand = ['y']";
         let file = Value::Table(text.parse().unwrap());
-        let is_listed =
-            |line: &str| lists(&file, &Vec::from_iter(line.split(' ').map(String::from)));
+        let is_listed = |line: &str| {
+            let words = Vec::from_iter(line.split(' ').map(String::from));
+            lists(&file, COMMAND_KEY, &words)
+        };
         assert!(is_listed("x *") && is_listed("y"));
         for line in ["x", "x a", "x * a", "z"] {
             assert!(!is_listed(line), "{line}");
         }
+    }
+
+    #[test]
+    fn a_placeholder_never_stands_for_an_option() {
+        assert!(stands_for("{edition}", "2024") && !stands_for("{edition}", "-1"));
+        assert!(stands_for("{path}", "/a b") && stands_for("--name={path}.x", "--name=/a.x"));
+        assert!(!stands_for("{path}", "--plugin=/a") && !stands_for("--name={path}", "/a"));
     }
 
     #[test]
@@ -191,6 +254,7 @@ mod tests {
             ("a x ...", false),
             ("a ... c", false),
             ("...", false),
+            ("a b {path}", false),
         ] {
             let words: Vec<Value> = listed.split(' ').map(Value::from).collect();
             assert_eq!(covers(&words, &command), expected, "{listed}");

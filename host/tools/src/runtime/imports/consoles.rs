@@ -6,6 +6,7 @@ use apex_replica::ids::ViewId;
 use apex_replica::model::console::FIELD_SUFFIX;
 use apex_replica::model::panel::Docking;
 use apex_replica::model::proposal::Change;
+use apex_replica::model::table::plain;
 
 use super::panels::{check_access, check_focus, check_output_name, placed};
 use crate::runtime::bindings::wit::consoles::{self, Console};
@@ -15,7 +16,7 @@ use crate::runtime::changes::check_name;
 use crate::runtime::consoles::Request;
 use crate::runtime::effects::Effect;
 use crate::runtime::guest::Guest;
-use crate::runtime::panels::{STYLE_LEN_MAX, plain};
+use crate::runtime::panels::STYLE_LEN_MAX;
 
 const CONSOLE_COUNT_MAX: usize = 16;
 const CALL_COUNT_MAX: usize = 4096;

@@ -2,10 +2,13 @@
 
 use apex_daemon::channels::decorations::{Change, ITEM_COUNT_MAX};
 use apex_replica::ids::{AttachmentId, BufferId, Version};
-use apex_replica::model::decoration::{Item, Kind, Layer, LayerId, is_literal, literal_style};
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::decoration::{
+    ButtonPlace, Item, Kind, Layer, LayerId, is_literal, literal_style,
+};
 use apex_replica::text::Span;
 
-use crate::runtime::bindings::wit::decorations::{self, Decoration};
+use crate::runtime::bindings::wit::decorations::{self, Button, Decoration};
 use crate::runtime::bindings::wit::drawing::{self, Options};
 use crate::runtime::bindings::wit::types;
 use crate::runtime::bindings::wit::viewports::{self, Viewport};
@@ -16,6 +19,10 @@ use crate::runtime::guest::Guest;
 
 const NAME_LEN_MAX: usize = 64;
 const TEXT_LEN_MAX: usize = 4096;
+const LABEL_LEN_MAX: usize = 256;
+const COMMAND_LEN_MAX: usize = 2048;
+/// All buttons look alike, so that the user can tell what a click acts on.
+const BUTTON_STYLE: &str = "ui.virtual.button";
 /// The most items times the edits that they must be moved through, which the session has to do.
 const MOVE_COUNT_MAX: u64 = 4_000_000;
 /// Beyond the end of any text, and far from overflowing.
@@ -39,6 +46,20 @@ impl decorations::Host for Guest {
         drawing::Host::set(self, buffer, base, layer, options, styles, items)
     }
 
+    fn set_buttons(
+        &mut self,
+        buffer: u64,
+        base: u64,
+        layer: String,
+        buttons: Vec<Button>,
+    ) -> Result {
+        let len = position_max(self.readable(buffer)?, base, buttons.len())?;
+        let items = buttons.iter().map(|button| button_item(button, len));
+        let items = items.collect::<Result<_>>()?;
+        let new = Layer::new(Version::new(base), vec![BUTTON_STYLE.into()], items);
+        submit(self, (buffer, layer), None, None, Some(new))
+    }
+
     fn clear(&mut self, buffer: u64, layer: String) -> Result {
         self.readable(buffer)?;
         submit(self, (buffer, layer), None, None, None)
@@ -57,14 +78,9 @@ impl drawing::Host for Guest {
     ) -> Result {
         let target = self.readable(buffer)?;
         let count = items.iter().map(item_count).sum();
-        check_limit(count, ITEM_COUNT_MAX, "items per layer")?;
+        let len = position_max(target, base, count)?;
         let longest = styles.iter().map(String::len).max().unwrap_or(0);
         check_limit(longest, NAME_LEN_MAX, "bytes per name")?;
-        let len = match target.version().raw().checked_sub(base) {
-            Some(0) => target.text().len(),
-            Some(age) if age.saturating_mul(count as u64) <= MOVE_COUNT_MAX => POSITION_MAX,
-            _ => return Err(Code::Stale.error(format!("version {base} is unknown or too old"))),
-        };
         for style in styles.iter().filter(|it| is_literal(it)) {
             literal_style(style)
                 .map_err(|error| Code::OutOfRange.error(format!("style {style:?}: {error}")))?;
@@ -106,6 +122,42 @@ impl viewports::Host for Guest {
         }
         found
     }
+}
+
+/// Checks that a layer can have `count` items at version `base`, and returns their last position.
+fn position_max(target: &Buffer, base: u64, count: usize) -> Result<u64> {
+    check_limit(count, ITEM_COUNT_MAX, "items per layer")?;
+    match target.version().raw().checked_sub(base) {
+        Some(0) => Ok(target.text().len()),
+        Some(age) if age.saturating_mul(count as u64) <= MOVE_COUNT_MAX => Ok(POSITION_MAX),
+        _ => Err(Code::Stale.error(format!("version {base} is unknown or too old"))),
+    }
+}
+
+fn button_item(button: &Button, len: u64) -> Result<Item> {
+    let (label, command) = (&button.label, &button.command);
+    for (what, text, most) in [
+        ("label", label, LABEL_LEN_MAX),
+        ("command", command, COMMAND_LEN_MAX),
+    ] {
+        if text.trim().is_empty() || text.len() > most || text.contains(char::is_control) {
+            let message = format!("a button's {what} must be one line of 1 to {most} bytes");
+            return Err(Code::Limit.error(message));
+        }
+    }
+
+    let place = match button.place {
+        decorations::ButtonPlace::Above => ButtonPlace::Above,
+        decorations::ButtonPlace::LineEnd => ButtonPlace::LineEnd,
+        decorations::ButtonPlace::QuickFix => ButtonPlace::QuickFix,
+    };
+    Ok(Item::button(
+        span(button.at, len)?,
+        place,
+        0,
+        label,
+        command,
+    ))
 }
 
 fn submit(

@@ -11,6 +11,7 @@ use apex_replica::sam::regexp::Regexp;
 
 use crate::limits;
 use crate::log::visible;
+use crate::packages::supplies::Supplies;
 use crate::permissions::capability::Cap;
 use crate::runtime::bindings::{Code, Result, missing, wit};
 use crate::runtime::changes::{self, check_name};
@@ -30,7 +31,7 @@ impl wit::desk::Host for Guest {
     }
 
     fn notify(&mut self, level: u32, text: String) -> Result<u64> {
-        self.check(Cap::Notify, "")?;
+        self.require("desk.notify")?;
         self.check_request()?;
         let number = self.identity.counters.notices.next();
         // The model has one level for both trace and debug.
@@ -45,7 +46,10 @@ impl wit::desk::Host for Guest {
     }
 
     fn setting(&mut self, key: String) -> Option<String> {
-        self.state.meta().settings.get(&key).cloned()
+        match Supplies::has_key(&key) {
+            true => self.identity.supplies().setting(&key),
+            false => self.state.meta().settings.get(&key).cloned(),
+        }
     }
 
     fn set(&mut self, key: String, value: String) -> Result {
@@ -125,6 +129,12 @@ impl wit::proposals::Host for Guest {
         self.check_proposal()?;
         let change = changes::jump(&place, options, &self.state, &self.identity.permissions)?;
         Ok(self.queue_proposal(vec![change]).raw())
+    }
+
+    fn react(&mut self, group: u64, reaction: wit::proposals::Edit) -> Result<u64> {
+        self.check_proposal()?;
+        let changes = changes::reaction(group, reaction, &self.state, &self.identity.permissions)?;
+        Ok(self.queue_proposal(changes).raw())
     }
 }
 

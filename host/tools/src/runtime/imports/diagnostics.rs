@@ -11,7 +11,7 @@ use crate::runtime::requests::Pending;
 
 impl Host for Guest {
     fn read(&mut self, buffer: Option<u64>) -> Result<u64> {
-        self.check_any(Cap::Diagnostics)?;
+        self.require("diagnostics.read")?;
         let permitted = |id: BufferId| -> Result<(BufferId, String)> {
             let buffer = self
                 .state
@@ -40,7 +40,7 @@ impl Host for Guest {
     }
 
     fn watch(&mut self) -> Result {
-        self.check_any(Cap::Diagnostics)?;
+        self.require("diagnostics.watch")?;
         self.decorator.watch_diagnostics();
         Ok(())
     }

@@ -117,7 +117,7 @@ impl wit::editor::Host for Guest {
     }
 
     fn hook_put(&mut self, order: u32, deadline_ms: u32) -> Result {
-        self.check_any(Cap::Propose)?;
+        self.require("editor.hook-put")?;
         let deadline_ms = duration(deadline_ms, HOOK_MS_MAX)?;
         let (id, port) = (self.begin(Pending::Hook)?, self.identity.port.clone());
         let subscribe = Request::Subscribe(Topic::Saves { order, deadline_ms });

@@ -33,7 +33,7 @@ const TEXT_LEN_MAX: usize = 256 << 10;
 
 impl Host for Guest {
     fn provide_highlighting(&mut self) -> Result {
-        self.check_any(Cap::Follow)?;
+        self.require("highlighting.provide-highlighting")?;
         let setting = records::HIGHLIGHTER.at(&self.identity.tool).set("on");
         self.request(Effect::Set(setting))
     }

@@ -5,7 +5,6 @@ use apex_replica::protocol::overlay::{HoverAnswer, Update};
 
 use super::highlighting::blocks;
 use super::overlays::popup_text;
-use crate::permissions::capability::Cap;
 use crate::runtime::bindings::Result;
 use crate::runtime::bindings::wit::highlighting::CodeBlock;
 use crate::runtime::bindings::wit::hovers::Host;
@@ -15,7 +14,7 @@ use crate::runtime::guest::Guest;
 
 impl Host for Guest {
     fn provide(&mut self) -> Result {
-        self.check_any(Cap::Follow)?;
+        self.require("hovers.provide")?;
         let setting = records::HOVER_PROVIDER.at(&self.identity.tool).set("on");
         self.request(Effect::Set(setting))
     }

@@ -18,7 +18,7 @@ use crate::runtime::side_event::{BatchItem, SideEvent};
 impl wit::Host for Guest {
     fn bind(&mut self, context: u32, bindings: Vec<wit::Binding>) -> Result {
         self.check_not_answering()?;
-        self.check_any(Cap::Bind)?;
+        self.require("input.bind")?;
         let scope = match context {
             0 => Scope::Everywhere,
             1 => Scope::Vim(VimMode::Normal),

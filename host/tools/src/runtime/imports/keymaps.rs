@@ -24,7 +24,7 @@ impl wit::Host for Guest {
 
     fn enter_mode(&mut self, call: u64, mode: String) -> Result {
         self.check_not_answering()?;
-        self.check_any(Cap::Bind)?;
+        self.require("keymaps.enter-mode")?;
         if !mode.is_empty() {
             check_mode(&mode)?;
             let scope = Scope::Mode(mode.clone());

@@ -99,7 +99,7 @@ impl panels::Host for Guest {
     }
 
     fn on_gutter_click(&mut self, command: String) -> Result {
-        self.check_any(Cap::Follow)?;
+        self.require("panels.on-gutter-click")?;
         check_command(&command)?;
         let granted = self.identity.permissions.granted(Cap::Follow);
         let scopes = granted.iter().map(|it| it.scope.as_str());

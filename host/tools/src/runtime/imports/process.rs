@@ -34,7 +34,7 @@ impl wit::programs::Host for Guest {
     }
 
     fn apex_command(&mut self) -> Result<wit::programs::Client> {
-        self.check_any(Cap::Run)?;
+        self.require("programs.apex-command")?;
         let mut client = wit::programs::Client {
             program: "apex".into(),
             environment: vec![("APEX_SESSION".into(), self.state.meta().label.clone())],
@@ -218,7 +218,8 @@ fn validate(words: Vec<String>, directory: &str, environment: Variables) -> Resu
     })
 }
 
-/// Returns the part of the project's environment that the tool's permissions give a program.
+/// Returns the part of the project's environment that the tool's permissions give a program. The
+/// programs that packages have installed come last on its `PATH`.
 fn inherited(identity: &Identity, program: &Program) -> Environment {
     let mut granted = identity.permissions.granted(Cap::Run);
     granted.retain(|it| it.covers_run(program) || it.covers_project_run(program));
@@ -233,5 +234,8 @@ fn inherited(identity: &Identity, program: &Program) -> Environment {
     let mut environment = identity.link.environments.lookup(&program.directory);
     let variables = &mut environment.variables;
     variables.retain(|name, _| name.to_str().is_some_and(is_inherited));
+    for bin in &identity.supplies().get().bins {
+        environment.extend_path(bin);
+    }
     environment
 }

@@ -7,11 +7,13 @@ use std::path::PathBuf;
 
 use apex_daemon::project::{self, git};
 use apex_daemon::storage::files::{self, Known, name_of, path_of};
-use apex_replica::ids::{BufferId, ViewId};
+use apex_replica::ids::BufferId;
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::BufferKind;
+use apex_replica::model::state::State;
 use apex_replica::model::tool::ToolRole;
 use apex_replica::model::{preset, records};
+use apex_replica::settings::conventions::{self, Topic};
 use apex_replica::settings::indent::{self, Indent};
 use apex_replica::settings::language::{self, Languages, Property};
 use apex_replica::settings::roles::Site;
@@ -40,6 +42,7 @@ const CONFIG_NAMES: &[&str] = &[
     ".gitignore",
 ];
 /// The files that a tool may only locate, to run a formatter beside them. Their text is withheld.
+/// A tool that has the role for formatting may locate any other, since users define formatters.
 const LOCATED_NAMES: &[&str] = &[
     ".buildifier.json",
     ".formatter.exs",
@@ -82,13 +85,17 @@ impl Host for Guest {
         if let Some(name) = effective.language() {
             settings.extend(language_settings(effective.languages(), name));
             if self.check_any(Cap::Run).is_ok()
-                && let Some(own) = own_formatter(effective.languages(), name, &settings)
+                && let Some(own) =
+                    own_formatter(&self.state, effective.languages(), name, &settings)
             {
                 settings.insert("language.formatter".into(), own.into());
                 settings.insert("project.formatter".into(), own.into());
             }
         }
         settings.extend(role_settings(self, buffer));
+        if self.identity.suspects.is_avoided(id) {
+            settings.insert("grammar.failed".into(), "on".into());
+        }
         settings.extend(current_project(self).map(|root| ("project.current".into(), root)));
         settings.extend(project_folders(self).map(|lines| ("project.folders".into(), lines)));
         for setting in apex_config::settings::for_tools() {
@@ -110,7 +117,9 @@ impl Host for Guest {
 
     fn config_files(&mut self, buffer: u64, name: String) -> Result<Vec<ConfigFile>> {
         let start = program_directory(self, buffer)?;
-        if LOCATED_NAMES.contains(&name.as_str()) {
+        let is_readable = CONFIG_NAMES.contains(&name.as_str());
+        let is_file_name = !name.contains('/') && self.identity.provides(ToolRole::Format);
+        if LOCATED_NAMES.contains(&name.as_str()) || is_file_name && !is_readable {
             let found = start.ancestors().filter(|it| it.join(&name).is_file());
             let files = found.map(|directory| ConfigFile {
                 directory: name_of(directory),
@@ -118,7 +127,7 @@ impl Host for Guest {
             });
             return Ok(files.collect());
         }
-        if !CONFIG_NAMES.contains(&name.as_str()) {
+        if !is_readable {
             let message = format!("only these files can be read: {}", CONFIG_NAMES.join(", "));
             return Err(Code::NotGranted.error(message));
         }
@@ -152,6 +161,7 @@ impl Host for Guest {
 /// Returns the formatter that the settings choose for a file, or else the one that its project
 /// uses. The language's default is neither.
 fn own_formatter<'a>(
+    state: &'a State,
     languages: &Languages<'a>,
     name: &str,
     settings: &BTreeMap<String, String>,
@@ -171,14 +181,15 @@ fn own_formatter<'a>(
         .min_by_key(|it| it.len())
         .map(path_of);
     let lineage: Vec<&str> = languages.lineage(name).collect();
-    formatter::of_project(&file, top.as_deref().or(file.parent())?, &lineage)
+    let signs = conventions::tables(&state.meta().settings, Topic::FormatterSign);
+    formatter::of_project(&signs, &file, top.as_deref().or(file.parent())?, &lineage)
 }
 
 /// Returns the project in the top row of the UI that has led last, for a tool that reads projects.
 fn current_project(guest: &Guest) -> Option<String> {
     let state = &guest.state;
     guest.check_any(Cap::ReadDir).ok()?;
-    let top = state.buffer(state.buffer_of(ViewId::Top)?)?;
+    let top = state.top_row()?;
 
     // The acme preset has no such row.
     let root = records::USER_PROJECT

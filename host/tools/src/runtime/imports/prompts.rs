@@ -6,7 +6,6 @@ use apex_replica::protocol::call::Step;
 use apex_replica::protocol::overlay::{SecretQuestion, Update};
 
 use super::overlays::line;
-use crate::permissions::capability::Cap;
 use crate::runtime::askpass::Asker;
 use crate::runtime::bindings::{Code, Result, wit};
 use crate::runtime::effects::Effect;
@@ -27,7 +26,7 @@ impl wit::prompts::Host for Guest {
     }
 
     fn authenticate(&mut self, process: u64, call: u64) -> Result {
-        self.check(Cap::Authenticate, "")?;
+        self.require("prompts.authenticate")?;
         self.check_request()?;
         let has_origin = self.calls.get(call)?.has_origin;
         let is_new =

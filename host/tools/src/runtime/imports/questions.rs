@@ -2,7 +2,6 @@
 
 use apex_replica::protocol::channel::ToolQuestion;
 
-use crate::permissions::capability::Cap;
 use crate::runtime::bindings::wit::questions::{self, Question};
 use crate::runtime::bindings::{Code, Result, check_limit};
 use crate::runtime::guest::Guest;
@@ -14,7 +13,7 @@ const CHOICE_LEN_MAX: usize = 256;
 
 impl questions::Host for Guest {
     fn ask(&mut self, question: Question) -> Result<u64> {
-        self.check(Cap::Notify, "")?;
+        self.require("questions.ask")?;
         self.check_not_answering()?;
         let question = checked(question)?;
 

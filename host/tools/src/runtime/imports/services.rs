@@ -3,7 +3,7 @@
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use apex_commands::exec::absence::is_starting;
+use apex_commands::exec::readiness::is_starting;
 use apex_replica::limits::{MESSAGE_LEN_MAX, NAME_LEN_MAX};
 use apex_replica::model::bundled_tools;
 use apex_replica::model::records;

@@ -48,6 +48,7 @@ impl wit::session::Host for Guest {
     fn buffer(&mut self, id: u64) -> Result<BufferInfo> {
         self.readable(id)?;
         let (state, id) = (Arc::clone(&self.state), BufferId::new(id));
+        self.identity.suspects.examine(Some(id));
         let buffer = state.buffer(id).expect("it is readable");
         Ok(buffer_info(self, id, buffer))
     }
@@ -138,6 +139,15 @@ impl wit::session::Host for Guest {
 
     fn batch_continues(&mut self) -> bool {
         self.batch_continues
+    }
+
+    fn cause_of(&mut self, buffer: u64, after: u64) -> Result<wit::session::EditCause> {
+        self.edit_causes.find(buffer, after).ok_or_else(|| {
+            Code::NotFound.error(format!(
+                "no event of this call has version {after} of buffer {buffer}; ask for a cause \
+                 while you handle its edit"
+            ))
+        })
     }
 
     fn features(&mut self) -> Vec<String> {

@@ -4,7 +4,6 @@ use apex_replica::limits::NAME_LEN_MAX;
 use apex_replica::protocol::channel::StatusSegment;
 
 use super::panels::check_command;
-use crate::permissions::capability::Cap;
 use crate::runtime::bindings::{Code, Result, check_limit, wit};
 use crate::runtime::guest::Guest;
 
@@ -12,7 +11,7 @@ const CHAR_COUNT_MAX: usize = 48;
 
 impl wit::status::Host for Guest {
     fn set_segment(&mut self, directory: String, text: String, command: String) -> Result {
-        self.check(Cap::Notify, "")?;
+        self.require("status.set-segment")?;
         check_limit(directory.len(), NAME_LEN_MAX, "bytes in a path")?;
         if !directory.starts_with('/') {
             return Err(Code::OutOfRange.error("a segment's directory must be absolute"));

@@ -12,7 +12,6 @@ use tokio::net::TcpStream;
 
 use super::http::{self, Exchange};
 use crate::limits;
-use crate::permissions::capability::Cap;
 use crate::runtime::bindings::wit::http::HttpRequest;
 use crate::runtime::bindings::wit::streams::{Host, ResponseHead};
 use crate::runtime::bindings::{Code, Error, Result, duration, missing};
@@ -42,7 +41,7 @@ impl Host for Guest {
     }
 
     fn connect(&mut self, process: u64, port: u32, deadline_ms: u32) -> Result<u64> {
-        self.check(Cap::ConnectProgram, "")?;
+        self.require("streams.connect")?;
         let deadline_ms = duration(deadline_ms, CONNECT_MS_MAX)?;
         let Ok(port @ 1..) = u16::try_from(port) else {
             return Err(Code::OutOfRange.error("the port must be 1 to 65535"));

@@ -40,7 +40,7 @@ impl wit::terminal::Host for Guest {
         variables: Vec<(String, String)>,
         focus: Option<u64>,
     ) -> Result<u64> {
-        self.check(Cap::OpenTerminal, "")?;
+        self.require("terminal.open")?;
         let own = &mut self.requests.terminals;
         own.retain(|id| self.state.term(*id).is_some());
         check_limit(own.len() + 1, TERMINAL_COUNT_MAX, "terminals; close some")?;
@@ -64,7 +64,7 @@ impl wit::terminal::Host for Guest {
     }
 
     fn close(&mut self, id: u64) -> Result<u64> {
-        self.check(Cap::OpenTerminal, "")?;
+        self.require("terminal.close")?;
         self.check_not_answering()?;
         self.check_proposal()?;
         let term = TermId::new(id);

@@ -6,11 +6,12 @@ use std::ops::Range;
 use apex_daemon::channels::decorations::ITEM_COUNT_MAX;
 use apex_replica::ids::Version;
 use apex_replica::model::decoration::{Item, Kind, Layer};
+use apex_replica::model::table::{LaidRow, Segment};
 use apex_replica::text::edit::{self, Splice};
 use apex_replica::text::{Span, Text};
 
-use super::table::{self, Laid};
-use crate::runtime::bindings::wit::panels::{Row, Segment, TableRow};
+use super::table;
+use crate::runtime::bindings::wit::panels::{Row, TableRow};
 use crate::runtime::bindings::{Code, Result, check_limit};
 
 const ROW_COUNT_MAX: usize = 50_000;
@@ -71,7 +72,7 @@ impl Rows {
         Self::render(table::table_rows(rows)?)
     }
 
-    fn render(rows: Vec<Laid>) -> Result<Self> {
+    fn render(rows: Vec<LaidRow>) -> Result<Self> {
         let ids_len = rows.iter().map(|row| row.id.len()).sum();
         check_limit(ids_len, IDS_LEN_MAX, "bytes of ids in a panel")?;
         let mut ids = BTreeSet::new();
@@ -101,7 +102,7 @@ impl Rows {
         this
     }
 
-    fn push(&mut self, row: Laid) -> Result {
+    fn push(&mut self, row: LaidRow) -> Result {
         let (id, offset, start) = (Some(row.id), self.text.len(), self.count);
         self.add_style(Span::new(start, start + 1), row.icon)?;
 

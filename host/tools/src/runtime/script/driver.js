@@ -333,8 +333,9 @@ function parseDiagnostics(buffer, result) {
   const printed = `${result.stdout}\n${result.stderr}`.replace(/\x1b\[[\d;]*m/g, "");
   const path = pathOf(buffer);
   /** @param {string} file */
-  const isOtherFile = (file) =>
-    program.readsFiles && /\.\w/.test(file) && file.replace(/^\.?\//, "") !== path;
+  const isOwnFile = (file) => file === buffer.name || file.replace(/^\.?\//, "") === path;
+  /** @param {string} file */
+  const isOtherFile = (file) => program.readsFiles && /\.\w/.test(file) && !isOwnFile(file);
 
   const diagnostics = [];
   for (const row of printed.split("\n")) {

@@ -4,15 +4,17 @@ use std::path::Path;
 use std::sync::Arc;
 
 use apex_daemon::channels::tool_host::ToolConfig;
-use apex_replica::protocol::{Answer, ErrorCode, ErrorMessage, ToolOrder};
+use apex_replica::model::bundled_tools::TIDIER;
+use apex_replica::model::card::{GrantAnswer, PermissionRequest, Terms};
+use apex_replica::protocol::{Answer, ErrorCode, ErrorMessage, ToolInfo, ToolOrder};
 
+use super::cards::is_for_saving;
 use super::catalog::{Catalog, FileState, Seat};
 use super::report::Report;
 use super::runner::Runner;
 use crate::packages::manager::PackageManager;
 use crate::packages::package::Package;
 use crate::permissions::grants::{Extent, GrantStatus, is_same};
-use crate::permissions::prompt;
 
 type Result<T = Answer> = std::result::Result<T, ErrorMessage>;
 
@@ -53,6 +55,13 @@ impl<'a> Admin<'a> {
             ToolOrder::Reload(name) => self.reload(&name),
             ToolOrder::Install(path) => self.manager.install(Path::new(&path)).map(Answer::Lines),
             ToolOrder::Remove(name) => self.remove(&name),
+            ToolOrder::Answer {
+                tool,
+                terms,
+                answer,
+            } => self.answer(&tool, &terms, answer),
+            ToolOrder::FormatOnSave(true) => self.start_formatting_on_save(),
+            ToolOrder::FormatOnSave(false) => self.stop_formatting_on_save(),
             ToolOrder::Wants(name) => {
                 let tool = self.find(&name)?;
                 let request = tool.request(&self.config.grants_path);
@@ -60,6 +69,28 @@ impl<'a> Admin<'a> {
                 let clashes = tool.clashes(Report::all(self.catalog, self.runner));
                 Ok(Answer::Lines([request.lines(), clashes].concat()))
             }
+        }
+    }
+
+    pub(super) fn describe(&self, name: &str) -> Result<PermissionRequest> {
+        let tool = self.find(name)?;
+        let all = Report::all(self.catalog, self.runner);
+        let request = tool.permission_request(&self.config.grants_path, all);
+        request.ok_or_else(|| unavailable(&tool))
+    }
+
+    fn answer(&mut self, name: &str, shown: &Terms, answer: GrantAnswer) -> Result {
+        if self.describe(name)?.terms != *shown {
+            let message =
+                format!("{name} has changed since you were asked; answer its new request");
+            return Err(ErrorMessage::new(ErrorCode::ChangedOnDisk, message));
+        }
+
+        match answer {
+            GrantAnswer::All => self.grant(name, Extent::All),
+            GrantAnswer::Required => self.grant(name, Extent::Least),
+            GrantAnswer::FollowEdits => self.grant_dev(&self.find(name)?.slot.path.clone()),
+            GrantAnswer::Deny => self.deny(name),
         }
     }
 
@@ -108,7 +139,7 @@ impl<'a> Admin<'a> {
     }
 
     fn remove(&mut self, name: &str) -> Result {
-        let lines = self.manager.remove(name)?;
+        let mut lines = self.manager.remove(name)?;
         if let Ok(tool) = self.find(name) {
             self.keep_bundled_answer(&tool)?;
             // The next command must not reach it, and may come before the next scan.
@@ -116,6 +147,16 @@ impl<'a> Admin<'a> {
             if !path.exists() {
                 self.runner.apply(self.catalog.removed(path));
             }
+        }
+
+        let downloads = self.config.packages_dir.join(name);
+        if let Err(error) = std::fs::remove_dir_all(&downloads)
+            && downloads.exists()
+        {
+            lines.push(format!(
+                "cannot delete its programs in {}: {error}",
+                downloads.display()
+            ));
         }
         Ok(Answer::Lines(lines))
     }
@@ -196,6 +237,42 @@ impl<'a> Admin<'a> {
         Ok(Answer::Done)
     }
 
+    fn start_formatting_on_save(&mut self) -> Result {
+        let tools = self.tools_for_saving();
+        if tools.is_empty() {
+            let message = "no tool can format on save; see `apex doctor`";
+            return Err(ErrorMessage::new(ErrorCode::NotFound, message));
+        }
+
+        for tool in tools {
+            self.grant(&tool.path, Extent::All)?;
+        }
+        Ok(Answer::Done)
+    }
+
+    /// A formatter still works on request afterwards.
+    fn stop_formatting_on_save(&mut self) -> Result {
+        let mut tools = self.tools_for_saving();
+        tools.retain(|tool| !tool.state.is_disabled());
+        for tool in tools {
+            if tool.name == TIDIER {
+                self.revoke(&tool.path)?;
+            } else {
+                self.grant(&tool.path, Extent::Needed)?;
+            }
+        }
+        Ok(Answer::Done)
+    }
+
+    /// Returns the tools whose grants decide whether saving formats. Orders must name their paths,
+    /// because a name would lead to a user's tool that waits to replace one of them.
+    fn tools_for_saving(&self) -> Vec<ToolInfo> {
+        Report::all(self.catalog, self.runner)
+            .filter(|tool| tool.slot.seat == Seat::Active && is_for_saving(tool))
+            .map(|tool| tool.info())
+            .collect()
+    }
+
     fn reload(&mut self, name: &str) -> Result {
         let tool = self.find_active(name)?;
         if matches!(tool.slot.file, FileState::Invalid { .. }) && tool.running.is_none() {
@@ -253,7 +330,7 @@ impl<'a> Admin<'a> {
                 GrantStatus::Unknown => "asks",
             };
             let heading = format!("{}: {status}", slot.name);
-            lines.extend(prompt::list(heading, &package.manifest.wants));
+            lines.extend(package.manifest.list(heading, &package.manifest.wants));
         }
         lines
     }

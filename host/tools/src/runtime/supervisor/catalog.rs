@@ -4,8 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use apex_daemon::channels::tool_host::ToolConfig;
 use apex_replica::model::bundled_tools;
 
+use super::accepted::{Accepted, Installer, Progress};
 use super::compiler::{Compiled, Compiler, Job};
 use super::runner::{Plan, Version, conclude_update};
 use crate::log::ToolLog;
@@ -16,6 +18,7 @@ use crate::packages::owner::Owner;
 use crate::packages::package::{Package, is_plain_filter};
 use crate::packages::receipts::Stamp;
 use crate::packages::script::is_script;
+use crate::packages::supplies::Supplies;
 use crate::packages::watch::{Contents, Found};
 use crate::permissions::grants::{Applicant as _, GrantStatus, Grants};
 use crate::permissions::live::Permissions;
@@ -41,6 +44,8 @@ pub(super) struct Slot {
     pub(super) generation: u64,
     /// The hash of the version that was restored after an update, and why the update failed.
     pub(super) restored: Option<(String, String)>,
+    /// The version whose data is in use, which may be older than the file.
+    pub(super) accepted: Option<Accepted>,
 }
 
 /// A file's place among the tools of its name, in the order in which they are listed.
@@ -62,6 +67,8 @@ pub(super) enum FileState {
         why: String,
         sha256: String,
     },
+    /// It has nothing to run.
+    Data(Arc<Package>),
     /// It is not compiled, because no session has shown one of its languages.
     Idle(Source),
     Compiling(Arc<Package>),
@@ -88,9 +95,49 @@ impl Slot {
             FileState::Invalid { .. } => None,
             FileState::Filter { package, .. } => package.as_ref(),
             FileState::Idle(source) | FileState::Held(source) => Some(&source.package),
-            FileState::Compiling(package)
+            FileState::Data(package)
+            | FileState::Compiling(package)
             | FileState::Ready(package, _)
             | FileState::RolledBack { package, .. } => Some(package),
+        }
+    }
+
+    pub(super) fn progress(&self) -> Progress {
+        self.accepted
+            .as_ref()
+            .map_or(Progress::Ready, Accepted::progress)
+    }
+
+    /// Returns whether its grammars cannot be compiled, because they have not been downloaded.
+    pub(super) fn lacks_grammars(&self) -> bool {
+        let is_idle = matches!(self.file, FileState::Idle(_));
+        is_idle && self.accepted.as_ref().is_some_and(|it| !it.has_grammars())
+    }
+
+    /// Uses the file's data once that is granted. As with code, an earlier version's stays in use
+    /// while the file is invalid or waits for an answer.
+    fn accept(&mut self, installer: &Installer) {
+        let is_undecided = self.status == GrantStatus::Changed || self.package().is_none();
+        let has_data = |package: &Arc<Package>| !package.manifest.data.is_empty();
+        let granted = self
+            .package()
+            .cloned()
+            .filter(|it| self.status.is_granted() && has_data(it));
+        let Some(package) = granted else {
+            self.accepted.take_if(|_| !is_undecided);
+            return;
+        };
+        if self
+            .accepted
+            .as_ref()
+            .is_some_and(|it| it.package == package)
+        {
+            return;
+        }
+
+        match Accepted::new(&self.name, &self.path, Arc::clone(&package), installer) {
+            Ok(accepted) => self.accepted = Some(accepted),
+            Err(why) => self.reject(why, package.sha256.clone()),
         }
     }
 
@@ -163,10 +210,12 @@ impl Slot {
     }
 
     /// Returns the file's version if it is compiled and granted.
-    fn runnable(&self, data_dir: &Path, grants: &Grants) -> Option<Version> {
+    fn runnable(&self, data_dir: &Path, supplies: &Supplies, grants: &Grants) -> Option<Version> {
         let FileState::Ready(package, code) = &self.file else {
             return None;
         };
+        let owner =
+            || Owner::new(data_dir, &self.path, Arc::clone(package)).supplied_by(supplies.clone());
         self.status.is_granted().then(|| Version {
             path: self.path.clone(),
             package: Arc::clone(package),
@@ -177,7 +226,7 @@ impl Slot {
                 permissions: Permissions::of(&package.wants(&self.path, grants), self.status)
                     .with_advice(is_script(&self.path)),
                 log: Arc::clone(&self.log),
-                owner: Some(Owner::new(data_dir, &self.path, Arc::clone(package)).into()),
+                owner: Some(owner().into()),
             },
         })
     }
@@ -185,7 +234,9 @@ impl Slot {
 
 pub(super) struct Catalog {
     slots: BTreeMap<PathBuf, Slot>,
+    pub(super) supplies: Supplies,
     compiler: Compiler,
+    installer: Installer,
     scripts: Scripts,
     starts: Arc<Starts>,
     grants_path: PathBuf,
@@ -193,21 +244,26 @@ pub(super) struct Catalog {
 }
 
 impl Catalog {
-    pub(super) const fn new(
+    pub(super) fn new(
         compiler: Compiler,
-        scripts: Scripts,
+        installer: Installer,
         starts: Arc<Starts>,
-        grants_path: PathBuf,
-        data_dir: PathBuf,
+        config: &ToolConfig,
     ) -> Self {
         Self {
             slots: BTreeMap::new(),
+            supplies: Supplies::default(),
             compiler,
-            scripts,
+            installer,
+            scripts: Scripts::new(&config.filters_dir),
             starts,
-            grants_path,
-            data_dir,
+            grants_path: config.grants_path.clone(),
+            data_dir: config.data_dir.clone(),
         }
+    }
+
+    pub(super) fn has_name(&self, name: &str) -> bool {
+        self.slots.values().any(|slot| &*slot.name == name)
     }
 
     /// Returns the slots by name and seat, without the bundled tools that are replaced.
@@ -238,6 +294,7 @@ impl Catalog {
     pub(super) fn revoked(&mut self, path: &Path) {
         if let Some(slot) = self.slots.get_mut(path) {
             slot.has_run = false;
+            slot.accepted = None;
         }
     }
 
@@ -267,6 +324,7 @@ impl Catalog {
             status: GrantStatus::Unknown,
             generation: 0,
             restored: None,
+            accepted: None,
         });
         slot.rank = rank;
         // The new contents get another chance.
@@ -290,6 +348,10 @@ impl Catalog {
             Ok(contents) => match Package::of(&contents).map(Arc::new) {
                 Err(why) => slot.reject(why, contents.sha256),
                 Ok(package) if slot.package() == Some(&package) => return Plan::default(),
+                Ok(package) if package.is_only_data(&contents.bytes) => {
+                    slot.replace(FileState::Data(package));
+                    return self.resolve(&name).stopping(path);
+                }
                 Ok(package) => {
                     for warning in &package.manifest.clamped {
                         slot.log.push_host(warning);
@@ -298,14 +360,17 @@ impl Catalog {
                         script: is_script(&path).then_some(contents.bytes),
                         package: Arc::clone(&package),
                         path,
+                        depot: self.installer.depot(&name),
                     };
+                    // Grammars may have to be downloaded first, which needs the grant.
+                    let can_wait = running.is_none() || package.manifest.has_grammars();
                     if let Some(running) = running.filter(|it| it.package == package) {
                         slot.replace(FileState::Ready(package, running.tool.code.clone()));
                     } else if self.starts.is_held(&package.sha256) {
                         let why = "apexd crashed twice while starting this tool; it is disabled";
                         slot.log.push_host(why);
                         slot.replace(FileState::Held(source));
-                    } else if running.is_none() && !package.manifest.languages.is_empty() {
+                    } else if can_wait && !package.manifest.languages.is_empty() {
                         slot.replace(FileState::Idle(source));
                     } else if let Some(code) = self.compiler.deferred(&source) {
                         slot.replace(FileState::Ready(package, code));
@@ -343,6 +408,7 @@ impl Catalog {
             if let FileState::Idle(source) = &slot.file
                 && slot.status.is_granted()
                 && is_needed(&source.package.manifest.languages)
+                && !slot.lacks_grammars()
             {
                 let source = source.clone();
                 slot.compile(source, &self.compiler, &self.starts);
@@ -391,11 +457,14 @@ impl Catalog {
         }
     }
 
-    /// Gives a held or rolled back version another chance.
+    /// Gives a held or rolled back version another chance, and installs what a package lacks.
     pub(super) fn retry(&mut self, path: &Path) {
         let Some(slot) = self.slots.get_mut(path) else {
             return;
         };
+        if let Some(accepted) = &mut slot.accepted {
+            accepted.install(path, &self.installer);
+        }
         match &slot.file {
             FileState::RolledBack { package, code, .. } => {
                 slot.file = FileState::Ready(Arc::clone(package), code.clone());
@@ -430,12 +499,14 @@ impl Catalog {
                 slot.hide_behind(&winner.path);
             }
             slot.has_run = false;
+            slot.accepted = None;
             plan.stop.push(slot.path.clone());
         }
 
         if let Err(error) = &grants {
             winner.log.push_host(&error.to_string());
         }
+        winner.accept(&self.installer);
         let is_program = winner
             .package()
             .is_some_and(|package| package.manifest.program.is_some());
@@ -447,7 +518,7 @@ impl Catalog {
         }
         let version = grants
             .ok()
-            .and_then(|it| winner.runnable(&self.data_dir, &it));
+            .and_then(|it| winner.runnable(&self.data_dir, &self.supplies, &it));
         winner.has_run |= version.is_some();
         plan.run = version.map(|version| (version, winner.status));
         plan
@@ -491,7 +562,7 @@ fn filter_state(path: &Path, contents: &Contents) -> FileState {
     match Package::of_filter(path, contents) {
         Ok(package) => {
             let package = package
-                .filter(|it| !it.manifest.wants.is_empty())
+                .filter(|it| !it.manifest.wants.is_empty() || !it.manifest.data.is_empty())
                 .map(Arc::new);
             FileState::Filter { package, sha256 }
         }

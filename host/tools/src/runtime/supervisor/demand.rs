@@ -10,12 +10,22 @@ use apex_replica::settings::BufferSettings;
 
 use crate::runtime::replica::Chunk;
 
+/// The languages to look for in sessions.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub(super) struct Watched {
+    pub(super) of_tools: BTreeSet<String>,
+    /// Their packages can be offered. That alone does not justify a replica of a session.
+    pub(super) of_offers: BTreeSet<String>,
+}
+
 #[derive(Debug, Default)]
 pub(super) struct Demand {
     /// The languages that have a tool and have not been shown.
     awaited: BTreeSet<String>,
     /// A language stays here, so its tool runs until the session is closed.
     shown: BTreeSet<String>,
+    /// The awaited languages that a preview or a popup has had. Their tools run too.
+    previewed: BTreeSet<String>,
     has_grown: bool,
 }
 
@@ -23,16 +33,22 @@ impl Demand {
     /// Replaces the languages that have a tool.
     pub(super) fn offer(&mut self, languages: &BTreeSet<String>) {
         self.shown.retain(|it| languages.contains(it));
+        self.previewed.retain(|it| languages.contains(it));
         self.awaited = languages - &self.shown;
     }
 
-    pub(super) fn is_waiting(&self) -> bool {
-        !self.awaited.is_empty()
+    pub(super) fn awaits_any(&self, languages: &BTreeSet<String>) -> bool {
+        !self.awaited.is_disjoint(languages)
     }
 
     /// Returns whether the session needs a tool with these languages in its manifest.
     pub(super) fn needs(&self, languages: &[String]) -> bool {
-        languages.is_empty() || languages.iter().any(|it| self.shown.contains(it))
+        let is_seen = |it: &String| self.shown.contains(it) || self.previewed.contains(it);
+        languages.is_empty() || languages.iter().any(is_seen)
+    }
+
+    pub(super) fn has_buffer_in(&self, language: &str) -> bool {
+        self.shown.contains(language)
     }
 
     /// Returns whether a language was shown for the first time since the last call.
@@ -40,7 +56,13 @@ impl Demand {
         std::mem::take(&mut self.has_grown)
     }
 
-    pub(super) fn note(&mut self, language: &str) {
+    pub(super) fn note_preview(&mut self, language: &str) {
+        if let Some(language) = self.awaited.get(&language.to_lowercase()) {
+            self.has_grown |= self.previewed.insert(language.clone());
+        }
+    }
+
+    fn note(&mut self, language: &str) {
         if let Some(language) = self.awaited.take(&language.to_lowercase()) {
             self.has_grown |= self.shown.insert(language);
         }
@@ -67,7 +89,7 @@ impl Demand {
     }
 
     fn note_buffer(&mut self, state: &State, buffer: &Buffer) {
-        if self.is_waiting()
+        if !self.awaited.is_empty()
             && buffer.kind() != BufferKind::Tag
             && let Some(language) = BufferSettings::new(state, buffer).language()
         {

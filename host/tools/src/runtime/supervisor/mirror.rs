@@ -1,7 +1,6 @@
 //! The tool host's replica of one session. Replaying takes time, so it exists only
 //! while the session has tools.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use apex_daemon::channels::session_link::SessionLink;
@@ -10,7 +9,7 @@ use apex_daemon::tasks;
 use apex_replica::ids::{ConnectionId, RequestId};
 use apex_replica::protocol::ClientMessage;
 
-use super::demand::Demand;
+use super::demand::{Demand, Watched};
 use crate::runtime::replica::{Backlog, Chunk, Replica};
 use crate::runtime::services::Directory;
 
@@ -56,11 +55,13 @@ impl Mirror {
     }
 
     /// Looks for buffers in these languages, from now on.
-    pub(super) fn await_languages(&mut self, languages: &BTreeSet<String>) {
-        self.demand.offer(languages);
+    pub(super) fn await_languages(&mut self, languages: &Watched) {
+        self.demand
+            .offer(&(&languages.of_tools | &languages.of_offers));
+        let is_tool_waiting = self.demand.awaits_any(&languages.of_tools);
         match &self.state {
             State::Following(replica) => self.demand.scan(replica.state()),
-            _ if self.demand.is_waiting() && !self.is_suspended => self.request_snapshot(),
+            _ if is_tool_waiting && !self.is_suspended => self.request_snapshot(),
             _ => {}
         }
     }

@@ -5,20 +5,20 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use apex_config::keys::KeyName;
-use apex_replica::model::meta::Grant;
-use apex_replica::model::records;
+use apex_replica::model::card::PermissionRequest;
 use apex_replica::model::tool::ToolRole;
 use apex_replica::protocol::{RunState, ToolInfo, ToolLoad};
 use apex_replica::settings::roles::KeyRank;
 
+use super::accepted::Progress;
 use super::catalog::{Catalog, FileState, Seat, Slot};
+use super::packages::with_remedy;
 use super::runner::{Runner, Running};
-use crate::hash::digest;
 use crate::limits;
 use crate::log::visible;
 use crate::packages::filters;
 use crate::packages::package::Package;
-use crate::packages::request::Request;
+use crate::packages::request::{self, Request};
 use crate::packages::strays::Stray;
 use crate::permissions::capability::Permission;
 use crate::permissions::grants::{Extent, GrantStatus};
@@ -29,13 +29,6 @@ use crate::runtime::status::{Phase, Status};
 pub(super) struct Report<'a> {
     pub(super) slot: &'a Slot,
     pub(super) running: Option<&'a Running>,
-}
-
-pub(super) struct Question {
-    pub(super) tool: String,
-    pub(super) grant: Grant,
-    /// The setting that describes the tool while the question is open.
-    pub(super) details: Option<(String, String)>,
 }
 
 impl<'a> Report<'a> {
@@ -177,42 +170,72 @@ impl<'a> Report<'a> {
         Some(Request::new(package, path, grants_path, running))
     }
 
-    /// Returns the permission request that sessions show, or its answer.
-    pub(super) fn question(
+    /// Returns whether sessions should ask the user about it.
+    pub(super) fn awaits_answer(&self) -> bool {
+        // A file that is being compiled may yet turn out to be invalid.
+        self.slot.status.is_open() && !matches!(self.slot.file, FileState::Compiling(_))
+    }
+
+    /// Returns what the user is shown before they answer.
+    pub(super) fn permission_request(
         &self,
         grants_path: &Path,
         all: impl Iterator<Item = Self>,
-    ) -> Option<Question> {
-        let (package, status) = (self.slot.package()?, self.slot.status);
-        // The file may yet turn out to be invalid.
-        if matches!(self.slot.file, FileState::Compiling(_)) && status.is_open() {
+    ) -> Option<PermissionRequest> {
+        let package = self.slot.package()?;
+        let request = self.request(grants_path)?;
+        let clashes = self.clashes(all);
+
+        let has_required = self.slot.status == GrantStatus::Answered(Extent::Needed);
+        let is_lacking = |want: &&Permission| want.is_optional || !has_required;
+        let wants = Vec::from_iter(package.manifest.wants.iter().filter(is_lacking));
+        let optional_count = wants.iter().filter(|want| want.is_optional).count();
+
+        let running = self.running.map(|it| &it.version.package);
+        let in_use = running.or_else(|| Some(&self.slot.accepted.as_ref()?.package));
+        let is_older_running = in_use.is_some_and(|it| it != package);
+        let data = package.manifest.data.describe();
+        let has_changed = is_older_running || self.slot.status == GrantStatus::Changed;
+        Some(PermissionRequest {
+            terms: request::terms(package, &[request.claims(), clashes.clone()].concat()),
+            details: [request.details(), clashes].concat(),
+            is_divisible: (1..wants.len()).contains(&optional_count),
+            permissions: [data, prompt::describe_all(wants, |want| request.mark(want))].concat(),
+            is_older_running,
+            is_being_edited: has_changed && request::is_handmade(package, &self.slot.path),
+        })
+    }
+
+    /// Says why its file cannot run, and whether an earlier version does.
+    pub(super) fn fault(&self) -> Option<String> {
+        let (FileState::Invalid { why, .. } | FileState::RolledBack { why, .. }) = &self.slot.file
+        else {
             return None;
-        }
-        let request = status
-            .is_open()
-            .then(|| self.request(grants_path))
-            .flatten();
-        let is_asked = |want: &&Permission| {
-            want.is_optional || status != GrantStatus::Answered(Extent::Needed)
         };
-        let mark = |want: &Permission| request.as_ref().map_or("", |it| it.mark(want));
-        let wants = package.manifest.wants.iter().filter(is_asked);
-        let grant = Grant {
-            sha256: digest(&package.sha256),
-            wants: prompt::describe_all(wants, mark),
-            is_granted: (!status.is_open()).then(|| status.is_granted()),
-        };
-        let record = records::GRANT_DETAILS.at(&self.slot.name);
-        Some(Question {
-            tool: self.slot.name.to_string(),
-            grant,
-            details: request
-                .map(|it| record.entry(&[it.details(), self.clashes(all)].concat().join("\n"))),
+
+        // The folder would push the line and the error off the screen.
+        let path = &self.slot.path;
+        let why = why.replace(
+            &*path.to_string_lossy(),
+            &path.file_name()?.to_string_lossy(),
+        );
+        let why = visible(&why, limits::LOG_LINE_LEN_MAX);
+        Some(match self.running {
+            Some(_) => format!("{why}; its previous version keeps running"),
+            None => why,
         })
     }
 
     /// Returns the state, and what happened and comes next.
     fn state(&self) -> (RunState, String) {
+        match self.slot.progress() {
+            Progress::Installing(step) => return (RunState::Installing, step),
+            Progress::Failed(why) => {
+                return (RunState::Incomplete, with_remedy(&self.slot.name, &why));
+            }
+            Progress::Ready | Progress::Installed => {}
+        }
+
         match self.running {
             Some(Running {
                 version, actors, ..
@@ -249,6 +272,7 @@ impl<'a> Report<'a> {
                     )
                 }
                 _ if !self.slot.status.is_granted() => (RunState::Waiting, self.advice()),
+                FileState::Data(_) => (RunState::Ready, "it has only data".into()),
                 FileState::Idle(source) => idle(&source.package),
                 FileState::Compiling(_) => {
                     (RunState::Compiling, "starts when it is compiled".to_owned())
@@ -303,7 +327,16 @@ impl<'a> Report<'a> {
                     self.slot.path.display()
                 )
             }
-            FileState::Idle(_)
+            FileState::Idle(source)
+                if !self.slot.status.is_granted() && source.package != running.version.package =>
+            {
+                format!(
+                    "its file has changed; the previous version keeps running; {}",
+                    self.advice()
+                )
+            }
+            FileState::Data(_)
+            | FileState::Idle(_)
             | FileState::Ready(..)
             | FileState::Held(..)
             | FileState::Filter { .. } => String::new(),
@@ -324,7 +357,13 @@ impl<'a> Report<'a> {
         let mut caps: Vec<&str> = wants.iter().map(|want| want.cap.name()).collect();
         caps.dedup();
         let name = &self.slot.name;
-        let wants = if caps.is_empty() {
+        let has_data = self
+            .slot
+            .package()
+            .is_some_and(|it| !it.manifest.data.is_empty());
+        let wants = if has_data {
+            format!("`apex tool wants {name}` says what it would do")
+        } else if caps.is_empty() {
             "it requests no permissions".to_owned()
         } else {
             let caps = caps.join(", ");

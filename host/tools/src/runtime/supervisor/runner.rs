@@ -1,6 +1,6 @@
 //! Runs one version of each tool, with an actor in every session that needs it.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -17,6 +17,7 @@ use tokio::sync::{mpsc, watch};
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep_until};
 
+use super::demand::Watched;
 use super::mirror::Mirror;
 use crate::limits;
 use crate::log::ToolLog;
@@ -271,19 +272,18 @@ pub(super) struct Runner {
     /// the next tool of that name waits for them.
     stopping: BTreeMap<Arc<str>, BTreeMap<SessionId, Task>>,
     sessions: BTreeMap<SessionId, Mirror>,
-    /// The languages in the manifests of granted tools.
-    languages: BTreeSet<String>,
+    languages: Watched,
     last_launch: Launch,
     spawner: Spawner,
 }
 
 impl Runner {
-    pub(super) const fn new(spawner: Spawner) -> Self {
+    pub(super) fn new(spawner: Spawner) -> Self {
         Self {
             tools: BTreeMap::new(),
             stopping: BTreeMap::new(),
             sessions: BTreeMap::new(),
-            languages: BTreeSet::new(),
+            languages: Watched::default(),
             last_launch: Launch::NONE,
             spawner,
         }
@@ -323,9 +323,11 @@ impl Runner {
     }
 
     /// Watches all sessions for these languages, and for those of the running versions.
-    pub(super) fn await_languages(&mut self, mut languages: BTreeSet<String>) {
+    pub(super) fn await_languages(&mut self, mut languages: Watched) {
         let running = self.tools.values().map(|it| &it.version.package.manifest);
-        languages.extend(running.flat_map(|it| it.languages.iter().cloned()));
+        languages
+            .of_tools
+            .extend(running.flat_map(|it| it.languages.iter().cloned()));
         if languages != self.languages {
             for mirror in self.sessions.values_mut() {
                 mirror.await_languages(&languages);
@@ -336,13 +338,19 @@ impl Runner {
 
     pub(super) fn note_preview(&mut self, session: SessionId, language: &str) {
         if let Some(mirror) = self.sessions.get_mut(&session) {
-            mirror.demand.note(language);
+            mirror.demand.note_preview(language);
         }
     }
 
     /// Returns whether any session needs a tool with these languages in its manifest.
     pub(super) fn needs(&self, languages: &[String]) -> bool {
         self.sessions.values().any(|it| it.demand.needs(languages))
+    }
+
+    /// Returns a session that has a buffer in an awaited language.
+    pub(super) fn session_showing(&self, language: &str) -> Option<SessionId> {
+        let mut sessions = self.sessions.iter();
+        sessions.find_map(|(id, it)| it.demand.has_buffer_in(language).then_some(*id))
     }
 
     /// Adds actors to the sessions that have shown a new language. Returns whether there were any.
@@ -439,7 +447,7 @@ impl Runner {
         }
         if live_actors(&self.tools, session).next().is_none()
             && let Some(mirror) = self.sessions.get_mut(&session)
-            && (self.languages.is_empty() || mirror.is_suspended)
+            && (self.languages.of_tools.is_empty() || mirror.is_suspended)
         {
             mirror.unsubscribe();
         }

@@ -19,22 +19,30 @@ fn catalog(
 ) {
     let (results, receiver) = mpsc::unbounded_channel();
     let loader = Arc::new(Loader::new(Path::new("/dev/null")).unwrap());
-    let grants = dir.join("grants.toml");
-    let queue = Queue::new(&grants, awaited.subscribe());
+    let config = ToolConfig {
+        plugin_dirs: Vec::new(),
+        grants_path: dir.join("grants.toml"),
+        cache_dir: dir.join("cache"),
+        filters_dir: dir.join("filters"),
+        starts_dir: dir.join("starting"),
+        data_dir: dir.join("data"),
+        packages_dir: dir.join("packages"),
+        restart_wait_ms: 0,
+    };
+    let queue = Queue::new(&config.grants_path, awaited.subscribe());
     let compiler = Compiler {
         loader: Ok(Arc::clone(&loader)),
         queue: queue.clone(),
         workers: Handle::current(),
         results,
     };
-    let starts = Arc::new(Starts::new(&dir.join("starting")));
-    let catalog = Catalog::new(
-        compiler,
-        Scripts::new(&dir.join("filters")),
-        starts,
-        grants,
-        dir.join("data"),
-    );
+    let starts = Arc::new(Starts::new(&config.starts_dir));
+    let installer = Installer {
+        packages_dir: config.packages_dir.clone(),
+        workers: Handle::current(),
+        changes: mpsc::unbounded_channel().0,
+    };
+    let catalog = Catalog::new(compiler, installer, starts, &config);
     (catalog, loader, queue, receiver)
 }
 

@@ -103,7 +103,7 @@ fn has_failed(tool: &ToolLoad) -> bool {
 /// filter.
 const fn is_ready(tool: &ToolLoad) -> bool {
     match tool.state {
-        RunState::Filter | RunState::Idle => true,
+        RunState::Filter | RunState::Idle | RunState::Ready => true,
         RunState::Running | RunState::Asleep => tool.calls > 0,
         _ => false,
     }

@@ -6,7 +6,7 @@ use apex_replica::model::console::FIELD_SUFFIX;
 use apex_replica::model::entry::{AttachmentKind, BufferKind, MetaOp};
 use apex_replica::model::keymap::{self, Scope, VimMode};
 use apex_replica::model::preset;
-use apex_replica::model::records::{BUNDLED_TOOL, TOOL_KEYMAP, TOOL_ROLE, TOOL_TERMINALS};
+use apex_replica::model::records::{TOOL_CARD, TOOL_KEYMAP, TOOL_TERMINALS};
 use apex_replica::model::state::State;
 use apex_replica::protocol::channel::ToTool;
 use apex_replica::settings::roles;
@@ -76,8 +76,7 @@ impl ToolKeymaps {
             MetaOp::Setting { key, .. } => {
                 key == preset::SETTING
                     || TOOL_KEYMAP.parameter(key).is_some()
-                    || BUNDLED_TOOL.parameter(key).is_some()
-                    || TOOL_ROLE.parameter(key).is_some()
+                    || TOOL_CARD.parameter(key).is_some()
             }
             op => matches!(op, MetaOp::Detach { .. }),
         }

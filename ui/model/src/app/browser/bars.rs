@@ -218,7 +218,10 @@ fn launcher(offers: Offers<'_>) -> Vec<Button> {
     let mut rows = Vec::from_iter(offers.listed_in(Place::Launcher).filter(has_use));
     // The views of roles come first. The others follow in the order of the table.
     rows.order_by_cached_key(|row| {
-        let of_tool = || roles::roles_of(ws.state().meta(), &row.tool).min();
+        let of_tool = || {
+            let roles = roles::profile(ws.state().meta(), &row.tool).roles;
+            roles.into_iter().map(|(role, _)| role).min()
+        };
         let of_name = || Some(bundled_tools::named(&row.tool)?.roles[0]);
         let role = ToolRole::of_command(row.name())
             .or_else(of_tool)

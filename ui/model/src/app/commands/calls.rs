@@ -153,7 +153,7 @@ impl Calls<'_> {
             || self.keys.overlays.dialogs.is_open();
         // It runs again if the user trusts the project.
         let is_postponed =
-            self.keys.overlays.protected.trust.has_command() && !self.keys.gate.has_presses();
+            self.keys.overlays.protected.asking.has_command() && !self.keys.gate.has_presses();
 
         if has_stayed && !has_successor && !is_postponed {
             let cause = format!("{} found no place to go to", call.command.name());

@@ -4,15 +4,17 @@
 use std::collections::VecDeque;
 
 use apex_commands::exec::Invocation;
-use apex_commands::exec::absence::is_starting;
-use apex_config::{bundled, commands, fallbacks};
+use apex_commands::exec::readiness::is_starting;
+use apex_commands::exec::route::fallbacks::{self, Link};
+use apex_config::bundled;
 use apex_replica::ids::ViewId;
+use apex_replica::model::card::Declaration;
 use apex_replica::model::tool::ToolRole;
 use apex_replica::protocol::overlay::Obstacle;
 use apex_replica::settings::roles;
 use apex_replica::text::name::quote;
 
-use crate::app::overlay::protected::trust::{Command, Need, Question};
+use crate::app::overlay::protected::trust::{Command, Need, TrustRequest};
 use crate::app::tools::{ToolCommand, view_of};
 use crate::app::workspace::Workspace;
 
@@ -25,7 +27,7 @@ pub(crate) struct Failure {
 
 #[derive(Debug)]
 pub(crate) enum Remedy {
-    Ask(Question),
+    Ask(TrustRequest),
     /// Runs another tool's command in place of the one that failed.
     HandOver(Invocation),
     Report(Invocation),
@@ -172,7 +174,7 @@ impl Obstacles {
             _ => return explain(ws, attempt.view, &attempt.command.name, failure),
         };
         let command = Some(attempt.command);
-        Some(Remedy::Ask(Question {
+        Some(Remedy::Ask(TrustRequest {
             subject,
             need,
             command,
@@ -194,24 +196,27 @@ fn has_role(ws: &Workspace, command: &ToolCommand) -> bool {
 
 /// Returns a command and its fallbacks, in the order in which they are tried.
 fn chain(ws: &Workspace, view: ViewId, command: &ToolCommand) -> VecDeque<ToolCommand> {
-    let meta = ws.state().meta();
-    let declared = fallbacks::of(ws.state(), command.name(), view);
-    let line = |it: &fallbacks::Fallback| fallback(ws, view, command, &it.name, it.takes_lines);
-    let (before, after) = declared.split_at(declared.partition_point(|it| it.comes_first));
-
-    let mut chain: VecDeque<_> = before.iter().filter_map(line).collect();
-    if chain.is_empty() || command.is_offered(ws) || is_starting(meta, &command.tool) {
-        chain.push_back(command.clone());
-    }
-    chain.extend(after.iter().filter_map(line));
+    let mut links = fallbacks::chain(ws.state(), command.name(), view);
 
     // A bundled fallback that does not run can still say why.
     let is_fallback =
-        |it: &commands::Declaration| it.fallback_for.as_deref() == Some(command.name());
-    if declared.is_empty()
-        && let Some((name, it)) = bundled::find_command(is_fallback)
+        |declared: &Declaration| declared.fallback_for.as_deref() == Some(command.name());
+    if links.iter().all(|link| link.name == command.name())
+        && let Some((name, declared)) = bundled::find_command(is_fallback)
     {
-        chain.extend(fallback(ws, view, command, name, it.takes_lines));
+        links.push(Link {
+            name: name.clone(),
+            takes_lines: declared.takes_lines,
+        });
+    }
+
+    let line = |link: &Link| match link.name == command.name() {
+        true => Some(command.clone()),
+        false => fallback(ws, view, command, &link.name, link.takes_lines),
+    };
+    let chain = VecDeque::from_iter(links.iter().filter_map(line));
+    if chain.is_empty() {
+        return [command.clone()].into();
     }
     chain
 }

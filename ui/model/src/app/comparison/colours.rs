@@ -5,9 +5,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use apex_replica::ids::{AttachmentId, BufferId};
 use apex_replica::model::decoration::{Item, Kind, Layer};
-use apex_replica::model::records::{BUNDLED_TOOL, HIGHLIGHTER};
+use apex_replica::model::records::HIGHLIGHTER;
 use apex_replica::protocol::highlight::{Source, StyledSpan};
 use apex_replica::settings::BufferSettings;
+use apex_replica::settings::roles;
 use apex_replica::sort::Gather;
 use apex_replica::text::{Span, Text};
 
@@ -94,12 +95,7 @@ impl Asked {
         let state = ws.state();
         let sides = Sides::of(ws).filter(|_| state.is_private(id) && state.may_highlight(id))?;
         let mut providers = tools::providers(ws, &HIGHLIGHTER);
-        providers.retain(|it| {
-            BUNDLED_TOOL
-                .at(tools::name(ws, *it))
-                .get(state.meta())
-                .is_some()
-        });
+        providers.retain(|tool| roles::is_bundled(state.meta(), tools::name(ws, *tool)));
         if self.providers != providers || ws.session.is_offline() {
             self.providers = providers;
             self.pieces.retain(|_, request| request.is_none());

@@ -98,6 +98,12 @@ impl History {
         self.record(step);
     }
 
+    /// Returns whether the last step is of this group and view, and has left these selections.
+    pub(super) fn ends_with(&self, group: GroupId, view: ViewId, after: &Selections) -> bool {
+        let last = self.steps.front();
+        last.is_some_and(|step| (step.group, step.view, &step.after) == (group, view, after))
+    }
+
     /// Returns whether a step belongs to this group.
     pub(super) fn has(&self, group: GroupId) -> bool {
         self.steps.iter().any(|step| step.group == group)

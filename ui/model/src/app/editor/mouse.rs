@@ -20,7 +20,7 @@ use crate::app::workspace::double_clicks::DOUBLE_CLICK_MS;
 use crate::app::workspace::kind::WindowKind;
 
 use crate::app::part::Part;
-use crate::app::tools::{absent_tool, definition_command};
+use crate::app::tools::{definition_command, route};
 use crate::app::windows::scroll::{
     Reveal, is_below, reveal, scroll_rows, scroll_to_part, sideways,
 };
@@ -526,7 +526,7 @@ fn follow(ws: &Workspace, view: ViewId) -> Result<Option<Intent>> {
     }
     let name = definition_command(ws);
     // Waiting for the tool would take the keyboard, and the click may have been a slip.
-    if let Some(tool) = absent_tool(ws.state(), &name, view).map(|it| it.tool) {
+    if let Some(tool) = route(ws.state(), &name, view).absent_tool() {
         return miss(format!(
             "no definition: {tool} is not running; see `apex tools`"
         ));

@@ -119,6 +119,7 @@ impl Watched {
         let made = buffer
             .undo_group()
             .filter(|it| Some(*it) != self.group && is_rewrite(ws, *it));
+        let last = buffer.undo_group().filter(|id| Some(*id) == self.group);
         let is_single = buffer.undo_groups().nth(1).map(Group::id) == self.group;
         // A buffer is modified between the steps of a large reload.
         let growth = text.len_bytes().saturating_sub(self.text.len_bytes());
@@ -130,6 +131,19 @@ impl Watched {
             && history.restored(group, false).get(&view) == Some(&self.selections)
         {
             ws.set_selections(view, history.restored(group, true).remove(&view)?);
+        }
+        // A tool's reaction has extended the user's step, and Redo must end after it.
+        if let Some(group) = last
+            && !ws.session.has_company()
+            && history.ends_with(group, view, &self.selections)
+        {
+            return Some(Step {
+                group,
+                view,
+                before: self.selections,
+                after: ws.selections(view),
+                texts: None,
+            });
         }
         let group = made?;
         if is_reload && self.is_growing(&edit) {

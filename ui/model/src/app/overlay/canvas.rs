@@ -9,7 +9,7 @@ use crate::input::key::Key;
 use crate::layout::wrap::spelled;
 use crate::view::floating::field::FieldView;
 use crate::view::floating::keys::KeyHints;
-use crate::view::floating::{self, question, secret};
+use crate::view::floating::{self, banner, secret};
 use crate::view::grid::Grid;
 use crate::view::overlays;
 
@@ -91,9 +91,9 @@ impl Canvas<'_, '_> {
         }
     }
 
-    pub(crate) fn question(&mut self, contents: &question::Contents<'_>) {
+    pub(crate) fn banner(&mut self, contents: &banner::Contents<'_>) {
         match self {
-            Self::Cells(grid) => question::paint(grid, contents),
+            Self::Cells(grid) => banner::paint(grid, contents),
             Self::Page(sheet) => {
                 let [plain, strong] = [&["ui.question"][..], &["ui.question", "markup.bold"]]
                     .map(|names| sheet.role(names));

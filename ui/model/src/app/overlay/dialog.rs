@@ -4,6 +4,7 @@
 //! not depend on how fast the tool or the connection is.
 
 mod argument;
+mod buttons;
 mod list;
 mod page;
 mod palette;
@@ -594,7 +595,8 @@ impl Dialogs {
                 let row = rows::find(ws, view, version, start)?;
                 rows::select(ws, view, row);
             }
-            Some(Target::Run(command)) => return Ok(Some(Intent::Run(command.clone()))),
+            Some(Target::Run(command)) => return Ok(Some(Intent::RunAsIs(command.clone()))),
+            Some(Target::Button(button)) => return Ok(Some(Intent::RunAsIs(button.press(ws)?))),
             Some(Target::Session(name)) => {
                 ws.require_connection()?;
                 self.switch_to(ws, name);

@@ -1,21 +1,21 @@
-//! The one layer for consent, choices and passwords.
+//! The one layer for questions and passwords.
 //!
 //! It reads input where that enters the UI, before the queue and the keymap. Held keys and macros
-//! enter behind that point, so they cannot consent, and no macro or spool sees a password.
+//! enter behind that point, so they cannot answer, and no macro or spool sees a password.
 
-mod choice;
+mod asking;
 mod hidden;
+pub(crate) mod question;
 mod secret;
 pub(crate) mod trust;
+mod waiting;
 
 use apex_commands::exec::{Invocation, Kind};
 use apex_replica::ids::Millis;
 
-use self::choice::ChoicePrompt;
+use self::asking::Asking;
 use self::hidden::Ending;
 use self::secret::SecretPrompt;
-use self::trust::TrustPrompt;
-use super::field::stray::{self, Stray};
 use super::{Context, Overlay, Presence, Response};
 use crate::app::editor::clipboard::Clipboard;
 use crate::app::failure::Result;
@@ -32,8 +32,7 @@ const OPEN_QUESTION: &str = "Alt-Shift-Z";
 
 #[derive(Debug, Default)]
 pub(crate) struct Protected {
-    pub(crate) trust: TrustPrompt,
-    pub(crate) choice: ChoicePrompt,
+    pub(crate) asking: Asking,
     pub(crate) secret: SecretPrompt,
     /// Whether keys were held when the login was opened. They may be waiting for the connection.
     has_earlier_keys: bool,
@@ -52,10 +51,13 @@ pub(crate) struct Arrival<'a> {
 impl Protected {
     /// Describes the question that waits for the user to open it.
     pub(crate) fn announcement(&self, ws: &Workspace) -> Option<String> {
-        let text = self
-            .secret
-            .announcement(ws)
-            .or_else(|| self.choice.announcement(ws))?;
+        let of_tool = || {
+            self.asking
+                .waiting
+                .announcement(ws)
+                .filter(|_| !self.asking.is_open())
+        };
+        let text = self.secret.announcement(ws).or_else(of_tool)?;
         // A phone has only the button.
         if ws.geometry.is_phone() {
             return Some(text);
@@ -69,7 +71,7 @@ impl Protected {
         if self.secret.open_announced(ws) {
             return Ok(None);
         }
-        self.choice.open_announced(ws)
+        self.asking.open_next(ws)
     }
 
     /// Returns whether the prompt takes new keys directly, and the held ones are not meant for it.
@@ -97,44 +99,43 @@ impl Protected {
             cx.gate.hold(ws, input);
             return Ok(Outcome::Used(self.take_held(ws, cx)));
         }
-        if self.choice.is_open()
-            && !self
-                .choice
-                .give_way(ws, cx.keymap.resolve(input.clone()).as_ref())
-        {
-            ws.clear_message();
-            return self.choice.take(ws, &input).map(Outcome::Used);
+
+        if self.asking.is_open() {
+            self.asking
+                .give_way(ws, cx.keymap.resolve(input.clone()).as_ref());
         }
-        let may_open = cx.gate.is_empty() || self.secret.awaits_login();
-        if may_open && self.announcement(ws).is_some() && input.is_key(OPEN_QUESTION) {
+        let may_open = !self.asking.is_open() && (cx.gate.is_empty() || self.secret.awaits_login());
+        let is_waiting =
+            || self.announcement(ws).is_some() || self.asking.presence() == Presence::Passive;
+        if may_open && input.is_key(OPEN_QUESTION) && is_waiting() {
             let intent = self.open_announced(ws)?;
             self.has_earlier_keys = !cx.gate.is_empty();
             return Ok(Outcome::Used(intent));
         }
-        self.trust.deselect_unless_enter(&input);
-        let may_be_two =
-            cx.is_alt_ambiguous && matches!(input, Input::Key(key) if key.may_follow_escape);
-        if !may_be_two && self.trust.is_stray(&input) && is_ignored(ws, cx, &input) {
-            self.trust.has_ignored_key = true;
-            return Ok(Outcome::Used(None));
-        }
-        if may_be_two || !self.trust.on_arrival(ws, &input) {
+
+        // Esc and vim's `Y` arrive like the key for yes. They close a question, as Esc does.
+        if cx.is_alt_ambiguous && matches!(input, Input::Key(key) if key.may_follow_escape) {
+            self.asking.cancel(ws);
             return Ok(Outcome::Left(input));
         }
-        Ok(Outcome::Used(self.take_approved()))
+        let outcome = self.asking.on_arrival(ws, input)?;
+        if let Outcome::Used(intent) = &outcome {
+            self.note_answer(intent.as_ref());
+        }
+        Ok(outcome)
     }
 
     pub(crate) fn answer_from_menu(&mut self, ws: &mut Workspace) -> Result<Option<Intent>> {
-        self.trust.answer_from_menu(ws)?;
-        Ok(self.take_approved())
+        let intent = self.asking.answer_from_menu(ws)?;
+        self.note_answer(intent.as_ref());
+        Ok(intent)
     }
 
-    fn take_approved(&mut self) -> Option<Intent> {
-        let approved = self.trust.take_approved();
-        if let Some(Invocation::SudoSave(save)) = &approved {
+    /// Keeps a save through `sudo`, which has to be repeated if it needs a password.
+    fn note_answer(&mut self, intent: Option<&Intent>) {
+        if let Some(Intent::Confirmed(Invocation::SudoSave(save))) = intent {
             self.secret.on_sudo_started(save.clone());
         }
-        approved.map(Intent::Approved)
     }
 
     /// Gives the held keys to an open question for a password, unless they are behind a paste.
@@ -168,48 +169,37 @@ impl Protected {
     }
 }
 
-/// Returns whether a stray key does nothing, instead of closing a question.
-fn is_ignored(ws: &Workspace, cx: &Arrival<'_>, input: &Input) -> bool {
-    let bound = cx.keymap.resolve(input.clone());
-    // In Normal mode, the colon opens the command line, and Alt may be an Esc before another key.
-    let is_normal_mode = ws.has_vim_keys() && !cx.is_alt_ambiguous;
-    let follows_escape = matches!(input, Input::Key(key) if key.may_follow_escape);
-    if is_normal_mode && (follows_escape || bound == Some(Input::typed(':'))) {
-        return false;
-    }
-    bound.is_none_or(|bound| stray::classify(ws, &bound) == Stray::Ignored)
-}
-
 impl Overlay for Protected {
     fn presence(&self) -> Presence {
-        if self.secret.is_open() || self.choice.is_open() {
+        if self.secret.is_open() {
             return Presence::Focused;
         }
-        Presence::Passive.when(self.trust.is_shown())
+        self.asking.presence()
     }
 
+    /// Sees the input that was held or is played, which may only cancel a question.
     fn handle(&mut self, cx: &mut Context<'_>, raw: &Input, bound: Option<&Input>) -> Response {
-        if self.choice.is_open() && raw.is_key("Esc") {
-            self.choice.cancel(cx.ws);
+        if self.asking.is_open() && raw.is_key("Esc") {
+            self.asking.cancel(cx.ws);
             return Response::Keep(None);
         }
-        self.choice.give_way(cx.ws, bound);
+
+        self.asking.give_way(cx.ws, bound);
         if self.presence() == Presence::Focused {
             return Response::Fail("keys that were typed ahead cannot answer a question".into());
         }
-        self.trust.dismiss(cx.ws, raw);
+        self.asking.pass(cx.ws, raw);
         Response::Pass
     }
 
     fn paint(&self, ws: &Workspace, canvas: &mut Canvas<'_, '_>) {
-        if self.presence() == Presence::Passive {
-            self.trust.paint(ws, canvas);
+        if self.presence() == self.asking.presence() {
+            self.asking.paint(ws, canvas);
         }
-        self.choice.paint(ws, canvas);
         self.secret.paint(ws, canvas);
     }
 
     fn deadline(&self, now: Millis) -> Option<Millis> {
-        self.choice.deadline(now).or(self.trust.deadline(now))
+        self.asking.deadline(now)
     }
 }

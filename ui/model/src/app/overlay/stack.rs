@@ -105,7 +105,7 @@ impl Overlays {
 
     /// Returns whether the keyboard is with an overlay that does not act on the focused window.
     pub(crate) fn is_modal(&self) -> bool {
-        !self.pushed.is_empty() || self.dialogs.is_open() || self.protected.choice.is_open()
+        !self.pushed.is_empty() || self.dialogs.is_open() || self.protected.asking.is_open()
     }
 
     /// Returns whether a question, a menu or a dialog is shown.
@@ -202,6 +202,6 @@ impl Part for Overlays {
         self.dialogs.on_reply(ws, id, answer);
         self.start.on_reply(ws, id, answer);
         let listing = self.dialogs.on_chosen(ws, id, answer);
-        listing.or_else(|| self.protected.trust.on_reply(ws, id, answer))
+        listing.or_else(|| self.protected.asking.on_reply(ws, id, answer))
     }
 }

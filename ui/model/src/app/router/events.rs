@@ -193,18 +193,24 @@ impl Router {
         (is_meant || input.is_key(CANCEL_KEY)).then_some(input)
     }
 
-    fn reload_keys(&mut self, ws: &mut Workspace, file: &str) {
-        if self.bindings.is_in_sequence() {
+    /// Drops whatever shows the bindings from before they were read again.
+    pub(super) fn follow_new_keys(&mut self, ws: &Workspace, was_in_sequence: bool) {
+        if was_in_sequence {
             self.overlays.pop();
         }
-        let chosen = self.bindings.keymap.has_vim_keys();
-        self.bindings.reload(file);
         self.hints = Hints::default();
         self.overlays.start.outdate();
+        self.bindings.load_tools(ws);
+    }
+
+    fn reload_keys(&mut self, ws: &mut Workspace, file: &str) {
+        let was_in_sequence = self.bindings.is_in_sequence();
+        let chosen = self.bindings.keymap.has_vim_keys();
+        self.bindings.reload(file);
         if self.bindings.keymap.has_vim_keys() != chosen {
             ws.own_vim_keys = self.bindings.keymap.has_vim_keys();
         }
-        self.bindings.load_tools(ws);
+        self.follow_new_keys(ws, was_in_sequence);
         match self.bindings.first_problem() {
             Some(problem) if !self.bindings.problems.is_empty() => ws.error(&problem),
             _ => ws.info("keys.toml was reloaded"),

@@ -121,18 +121,23 @@ impl Router {
                     self.editor.release_texts(ws, true);
                     self.notices.load(ws.state().meta());
                     questions::update_all(ws);
+                    self.load_packages(ws);
                     self.bindings.load_tools(ws);
                     self.bindings.outdate_table(None);
                 }
             }
             ClientEvent::Entries(records) => {
-                let (mut has_keymaps, mut has_rows) = (false, false);
+                let (mut has_keymaps, mut has_rows, mut has_packages) = (false, false, false);
                 for record in records {
                     if let Op::Meta(op) = &record.entry.op {
                         has_rows |= self.bindings.outdate_table(Some(op));
                         self.route_meta(ws, op);
                         has_keymaps |= ToolKeymaps::depend_on(op);
+                        has_packages |= super::packages::are_changed_by(op);
                     }
+                }
+                if has_packages {
+                    self.load_packages(ws);
                 }
                 if has_keymaps {
                     self.bindings.load_tools(ws);
@@ -190,7 +195,7 @@ impl Router {
                 return;
             }
             Received::Message(ToUi::Questions(tool, questions)) => {
-                return self.overlays.protected.choice.set(tool, questions);
+                return self.overlays.protected.asking.waiting.set(tool, questions);
             }
             Received::Message(ToUi::Segments(tool, segments)) => {
                 ws.segments.insert(tool, segments);

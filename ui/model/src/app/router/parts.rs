@@ -5,7 +5,7 @@ use apex_replica::ids::Millis;
 
 use super::Router;
 use crate::app::commands::running::Goal;
-use crate::app::overlay::protected::trust::Question;
+use crate::app::overlay::protected::question::Question;
 use crate::app::part::Part;
 use crate::app::sync::exit;
 use crate::app::windows::{home, panes, placement};
@@ -71,6 +71,9 @@ impl Router {
             self.place_windows(ws);
             self.parts().for_each(|part| part.settle(ws));
             exit::warn_of_unsaved_elsewhere(ws);
+            let are_notices_covered =
+                self.overlays.protected.asking.is_shown() || !ws.message.text.is_empty();
+            self.notices.count_time(ws.now, are_notices_covered);
             self.help.update(ws, &self.bindings);
             self.vim.update_archive(ws, &mut self.overlays);
             if self.startup.is_finished() {
@@ -128,7 +131,7 @@ impl Router {
                 awaited.update(ws, self.startup.error());
             }
             if let Some(question) = self.earlier_edits.next_question(ws) {
-                self.overlays.push(question);
+                self.overlays.protected.asking.ask(ws, question);
             }
         }
 
@@ -171,12 +174,10 @@ impl Router {
             self.gate.conclude(ws, result, false);
         }
         if let Some(id) = ws.binaries.refused.take() {
-            self.overlays
-                .protected
-                .trust
-                .ask(Question::before_editing(ws, id));
+            let question = Question::before_editing(ws, id);
+            self.overlays.protected.asking.ask(ws, question);
         }
         let is_busy = self.overlays.has_keyboard() || !self.gate.is_empty();
-        self.overlays.protected.trust.advance(ws, is_busy);
+        self.overlays.protected.asking.advance(ws, is_busy);
     }
 }

@@ -13,7 +13,7 @@ use crate::app::input::pending;
 use crate::app::input::queue::Paste;
 use crate::app::intent::Intent;
 use crate::app::overlay::dialog;
-use crate::app::overlay::protected::trust::Question;
+use crate::app::overlay::protected::question::Question;
 use crate::app::sync::exit;
 use crate::app::target::Target;
 use crate::app::tools::{self, ToolCommand, questions};
@@ -242,35 +242,8 @@ impl Router {
                     let result = self.contents.terminal.send(ws, view, term, &bytes);
                     self.gate.conclude(ws, result, self.macros.has_begun());
                 }
-                // Held keys would have closed the question.
-                exec::Effect::Confirm {
-                    line,
-                    danger,
-                    invocation,
-                } if self.gate.is_empty() => {
-                    let question = Question::before_running(line, danger, invocation);
-                    self.overlays.protected.trust.ask(question);
-                }
                 exec::Effect::Captured(output) => self.vim.on_captured(output),
-                exec::Effect::OfferSudo(save)
-                    if self.gate.is_empty() && !self.macros.is_playing() =>
-                {
-                    self.overlays
-                        .protected
-                        .trust
-                        .ask(Question::before_sudo(save));
-                }
-                exec::Effect::OfferForget(path) if self.gate.is_empty() => {
-                    self.overlays
-                        .protected
-                        .trust
-                        .ask(Question::before_forgetting(path));
-                }
-                exec::Effect::Choose {
-                    title,
-                    detail,
-                    steps,
-                } => self.offer(ws, &title, &detail, steps),
+                exec::Effect::Ask(question) => self.ask(ws, question),
                 exec::Effect::SudoEnded(buffer, error) => {
                     self.overlays.protected.secret.on_sudo_ended(buffer, error);
                 }
@@ -296,16 +269,18 @@ impl Router {
     }
 
     /// Asks for the next step, unless a macro or a binding would have to answer.
-    fn offer(&mut self, ws: &mut Workspace, title: &str, detail: &str, steps: Vec<exec::Step>) {
-        if self.macros.is_playing() || self.running.is_in_binding {
+    fn ask(&mut self, ws: &mut Workspace, asked: exec::Question) {
+        // Vim keys also play the one command that the user has typed after `:`.
+        let has_later_steps = self.macros.is_playing() && self.gate.queue.has_steps();
+        if self.macros.is_recorded() || has_later_steps || self.running.is_in_binding {
+            let title = asked.title;
             return ws.error(&format!(
                 "{title} (a macro or a binding cannot answer this)"
             ));
         }
-        self.overlays
-            .protected
-            .choice
-            .offer(ws, title, detail, steps);
+
+        let question = Question::of_command(ws, asked);
+        self.overlays.protected.asking.ask(ws, question);
     }
 
     fn route_ui_command(&mut self, ws: &mut Workspace, view: ViewId, command: UiCommand) -> Result {
@@ -333,7 +308,8 @@ impl Router {
                     .exit_guard
                     .exit(ws, &mut self.commands.engine, &self.recovery);
                 if let Some((title, detail)) = self.exit_guard.take_question() {
-                    self.offer(ws, &title, &detail, exit::steps(ws, view));
+                    let steps = exit::steps(ws, view);
+                    self.ask(ws, exec::Question::new(title, detail, steps));
                 }
                 result?;
             }

@@ -51,7 +51,7 @@ impl Router {
     /// Takes the next step that is due. Returns whether there was one.
     pub(super) fn take_step(&mut self, ws: &mut Workspace) -> bool {
         let secret = self.overlays.protected.secret.answered.take();
-        let choice = self.overlays.protected.choice.answered.take();
+        let choice = self.overlays.protected.asking.answered.take();
         if let Some(tool) = self.overlays.dialogs.answered.take().or(secret).or(choice) {
             self.running.on_answered(tool, ws.now);
             ws.causes.keyboard.note_answer();

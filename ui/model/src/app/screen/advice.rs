@@ -118,6 +118,8 @@ impl<'a> Advisor<'a> {
 
         let name = match command {
             "Put NAME" => "save-as",
+            "Grants" => "permission-requests",
+            "Tools -offer" => "add-language-support",
             "History since" => "project-history",
             "History timeline" => "project-timeline",
             "History mark NAME" => "mark-history",

@@ -3,6 +3,7 @@
 use apex_replica::ids::{AttachmentId, ViewId, WindowId};
 use unicode_width::UnicodeWidthStr as _;
 
+use crate::app::tools::questions;
 use crate::app::tools::{self, segments};
 use crate::app::windows::panel::running_commands;
 use crate::app::workspace::Workspace;
@@ -102,6 +103,10 @@ impl Hotspots {
         let first_part = status.split(['|', '[']).next().unwrap_or_default();
         if question.is_some_and(|question| status.starts_with(&question)) {
             self.push(rest, Hotspot::Input(Input::action("answer-question")));
+        } else if let Some(reminder) = questions::reminder(ws)
+            && status.contains(&reminder.problem)
+        {
+            self.push(rest, Hotspot::Input(Input::action(reminder.action)));
         } else if status == segments::as_status(ws) {
             for (tool, text) in segments::shown(ws) {
                 self.push(take(&mut rest, &text), of_tool(ws, tool));

@@ -6,12 +6,14 @@ use apex_replica::ids::{AttachmentId, Millis, NoticeId, SERVER, ViewId};
 use apex_replica::limits;
 use apex_replica::model::entry::MetaOp;
 use apex_replica::model::meta::Meta;
-use apex_replica::model::records::BUNDLED_TOOL;
+use apex_replica::model::records::TOOL_CARD;
 use apex_replica::model::reserved::NOTICES_WINDOW;
 use apex_replica::model::role::Role;
 use apex_replica::replica::rewriting;
 use apex_replica::replica::windows::{Placement, scratch_window, window_of_buffer};
+use apex_replica::settings::roles;
 use apex_replica::small_map::SmallMap;
+use apex_replica::stored::warning::Warning;
 use apex_replica::text::Span;
 
 use super::advice::Advisor;
@@ -50,7 +52,7 @@ struct Notice {
 /// How long the status shows an unread notice.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Stay {
-    /// It has just arrived, and gets this many milliseconds.
+    /// It has this many milliseconds left, which start once it can be seen.
     For(u64),
     Until(Millis),
     /// The daemon's warnings can be about lost text.
@@ -134,6 +136,18 @@ impl Notices {
         Some(Status { text, is_alarm })
     }
 
+    /// Hides the notices whose time is over. Time does not count while something covers them.
+    pub(crate) fn count_time(&mut self, now: Millis, are_covered: bool) {
+        for notice in self.all.values_mut() {
+            notice.stay = match notice.stay {
+                Stay::Until(end) if end <= now => Stay::Hidden,
+                Stay::Until(end) if are_covered => Stay::For(end.raw() - now.raw()),
+                Stay::For(ms) if !are_covered => Stay::Until(now.after(ms)),
+                other => other,
+            };
+        }
+    }
+
     /// Runs `Notices`.
     pub(crate) fn show(&mut self, ws: &mut Workspace) -> Result {
         ws.require_lead()?;
@@ -165,16 +179,6 @@ impl Notices {
 }
 
 impl Part for Notices {
-    fn settle(&mut self, ws: &mut Workspace) {
-        for notice in self.all.values_mut() {
-            notice.stay = match notice.stay {
-                Stay::For(ms) => Stay::Until(ws.now.after(ms)),
-                Stay::Until(end) if end <= ws.now => Stay::Hidden,
-                other => other,
-            };
-        }
-    }
-
     fn deadline(&self, _now: Millis) -> Option<Millis> {
         let ends = self.unread().filter_map(|notice| match notice.stay {
             Stay::Until(end) => Some(end),
@@ -197,6 +201,12 @@ impl Part for Notices {
                 let is_addressed = is_own.unwrap_or(is_alarm || ws.is_default_ui());
                 if let Some(notice) = self.all.get_mut(notice).filter(|_| !is_addressed) {
                     notice.stay = Stay::Hidden;
+                }
+
+                // Until the next key, the answer to the user's yes would hide the installation.
+                let is_progress = *owner == SERVER && Warning::Package.matches(text);
+                if is_progress && is_addressed && !ws.message.is_alarm {
+                    ws.clear_message();
                 }
                 self.update_window(ws);
             }
@@ -226,8 +236,8 @@ fn is_tool(meta: &Meta, id: AttachmentId) -> bool {
     match Role::of(client.kind, &client.name) {
         Role::Editor => false,
         // A tool's file can be named like a command.
-        Role::Command => meta.grants.contains_key(&client.name),
-        _ => BUNDLED_TOOL.at(&client.name).get(meta).is_none(),
+        Role::Command => TOOL_CARD.at(&client.name).exists(meta),
+        _ => !roles::is_bundled(meta, &client.name),
     }
 }
 

@@ -8,7 +8,7 @@ use apex_replica::text::Span;
 use super::advice::Advisor;
 use crate::app::bindings::Bindings;
 use crate::app::terminal::{self, copy, win};
-use crate::app::tools::questions;
+use crate::app::tools::questions::{self, Reminder};
 use crate::app::windows::panel::running_commands;
 use crate::app::workspace::session::TAKE_OVER_HINT;
 use crate::app::workspace::{Topic, Workspace};
@@ -94,7 +94,9 @@ pub(crate) fn line(
 
 /// Reminds the user of unanswered questions.
 fn reminder(ws: &Workspace, bindings: &Bindings, advisor: &mut Advisor<'_>) -> Option<String> {
-    let (problem, command) = questions::reminder(ws)?;
+    let Reminder {
+        problem, command, ..
+    } = questions::reminder(ws)?;
     if ws.geometry.options.has_status_row {
         return Some(advisor.reword(&format!("{problem}; see `{command}`")));
     }

@@ -21,6 +21,8 @@ pub(crate) struct Themes {
     /// Whether the daemon has been sent the scheme's colours since this UI began to lead.
     is_reported: bool,
     preview: Option<Preview>,
+    /// The name and the text of each theme of the session's packages.
+    packaged: Vec<(String, String)>,
 }
 
 /// A theme that only this UI shows, in place of the session's.
@@ -37,6 +39,13 @@ impl Themes {
         self.surroundings = Some(surroundings);
         self.name = None;
         self.preview = None;
+    }
+
+    pub(crate) fn set_packaged(&mut self, themes: Vec<(String, String)>) {
+        if self.packaged != themes {
+            self.packaged = themes;
+            self.name = None;
+        }
     }
 
     pub(crate) fn scheme(&self) -> Option<&Arc<Scheme>> {
@@ -59,7 +68,12 @@ impl Themes {
         if self.name.as_deref() != Some(name) {
             self.name = Some(name.into());
             let loaded = self.load(name).or_else(|error| {
-                ws.error(&error);
+                // A package may have it, which is known a moment after the daemon's start.
+                if ws.session.setting(records::TOOLS_UNLISTED.key()).is_some() {
+                    self.name = None;
+                } else {
+                    ws.error(&error);
+                }
                 self.load(default(ws))
             });
             self.scheme = loaded.ok().map(Arc::new);
@@ -144,8 +158,9 @@ impl Themes {
         self.surroundings?.depth.required_theme()
     }
 
-    fn files(&self) -> Files {
-        self.surroundings.map_or(Files::NONE, |known| known.files)
+    fn files(&self) -> Files<'_> {
+        let own = self.surroundings.map_or(Files::NONE, |known| known.files);
+        own.with_packaged(&self.packaged)
     }
 
     fn load(&self, name: &str) -> Result<Scheme, ThemeError> {

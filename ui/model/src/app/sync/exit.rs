@@ -349,9 +349,7 @@ impl Unconfirmed<'_> {
     /// Describes all of it, for printing after the UI has exited.
     pub(crate) fn report(self, excerpt: &Excerpt) -> Option<String> {
         let ws = self.ws;
-        // Their target is unknown, so they could be a secret.
-        let count = self.gate.len();
-        let held = (count > 0).then(|| format!("the last {count} keys were not applied"));
+        let held = crate::shutdown::unapplied_keys(self.gate.len());
         if !ws.session.is_attached() {
             let typed = excerpt.report(self.gate, self.bindings);
             return Some(Vec::from_iter([held?].into_iter().chain(typed)).join("\n"));

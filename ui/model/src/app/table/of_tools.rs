@@ -3,12 +3,13 @@
 use std::collections::BTreeMap;
 
 use apex_commands::exec;
-use apex_commands::exec::absence::{is_capitalized, is_starting, will_offer};
+use apex_commands::exec::readiness::{is_starting, will_offer};
+use apex_commands::exec::route::{declared, is_capitalized};
 use apex_config::actions::{self, Condition, Place, Row as Listing, When};
 use apex_config::bundled;
-use apex_config::commands::{self, Declaration};
 use apex_replica::model::bundled_tools::{self, BundledTool};
-use apex_replica::model::records::{COMMAND, TOOL_WORDS};
+use apex_replica::model::card::Declaration;
+use apex_replica::model::records::{COMMAND, TOOL_CARD};
 use apex_replica::model::state::State;
 use apex_replica::model::tool::ToolRole;
 use apex_replica::settings::roles::{self, Site};
@@ -97,7 +98,7 @@ pub(super) fn usual(state: &State, site: &Site<'_>, known: &[Row]) -> Vec<Row> {
         };
         let can_run = |name: &str| {
             will_offer(state.meta(), tool, name)
-                || commands::offered(state.meta()).any(|(owner, _, declared)| {
+                || declared::offered(state.meta()).any(|(owner, _, declared)| {
                     owner == tool && declared.fallback_for.as_deref() == Some(name)
                 })
         };
@@ -156,9 +157,10 @@ pub(super) fn unprovided(state: &State) -> impl Iterator<Item = Vec<Row>> {
 pub(super) fn implied(state: &State, site: &Site<'_>, known: &[Row]) -> Vec<Row> {
     let meta = state.meta();
     let mut offers = BTreeMap::new();
-    for (tool, words) in TOOL_WORDS.members(meta) {
+    for (tool, card) in TOOL_CARD.members(meta) {
         if is_starting(meta, tool) && Site::anywhere(meta).starts(tool) {
-            let free = words
+            let free = card
+                .words
                 .into_iter()
                 .filter(|it| is_capitalized(it) && exec::find(it).is_none());
             offers.extend(free.map(|name| (name, (tool, ""))));
@@ -166,7 +168,7 @@ pub(super) fn implied(state: &State, site: &Site<'_>, known: &[Row]) -> Vec<Row>
     }
     offers.extend(COMMAND.members(meta));
 
-    let declared: Vec<_> = commands::offered(meta).collect();
+    let declared: Vec<_> = declared::offered(meta).collect();
     let mut rows = Vec::new();
     for (name, (tool, summary)) in offers {
         let has_row = known

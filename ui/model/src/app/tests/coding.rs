@@ -200,12 +200,9 @@ fn jumps_by_look_and_by_tools_are_recorded_and_closed_files_reopen() {
 fn a_tools_key_cannot_run_a_built_in_or_shell_command() {
     let mut world = World::new(80, 24);
     world.open("/t/f", "a|");
-    let value = Some("F11 Put\nF12 make".into());
-    let op = MetaOp::Setting {
-        key: "keys.x".into(),
-        value,
-    };
-    world.authority.node_mut().append_meta(op).unwrap();
+    world.describe("x", |card| {
+        card.keys = vec![("F11", "Put"), ("F12", "make")];
+    });
     world.act(0, "wait 1\nkey F11\nkey F12\nwait 600000");
     assert!(world.ran.is_empty() && world.disk.is_empty());
 }

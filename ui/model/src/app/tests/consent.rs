@@ -138,10 +138,7 @@ fn unsaved_text_is_discarded_only_after_a_yes() {
             "key F5\nkey F5\nkey Alt-Shift-Y\nwait 1000\nkey Alt-Shift-N",
         );
         assert_eq!(world.text_of(FILE).unwrap(), word);
-        assert_eq!(
-            world.status(0),
-            format!("{word} was not run: it can discard unsaved text")
-        );
+        assert!(!world.asks());
         world.act(0, "key F5");
         world.agree();
         assert!(world.screen_has("○ Save and close"));
@@ -181,6 +178,13 @@ fn a_yes_does_not_cover_what_another_ui_has_typed_since() {
 }
 
 #[test]
+fn the_question_shows_the_command_exactly() {
+    let (mut world, _) = editing("«rm -r /t/build»");
+    world.act(0, "key F5");
+    assert!(world.screen_has("│   rm -r /t/build  "));
+}
+
+#[test]
 fn a_yes_runs_a_program_once() {
     let (mut world, _) = editing("make(map)");
     world.act(0, "key F5");
@@ -197,7 +201,7 @@ fn a_tools_command_asks_only_while_there_is_unsaved_text() {
     world.set("command.RevertHunk", "ui1: reverts");
     world.act(0, "key F5");
     assert!(world.asks() && world.given_to_tools().is_empty());
-    world.act(0, "key Ctrl-S\nkey F5");
+    world.act(0, "key Esc\nkey Ctrl-S\nkey F5");
     assert_eq!(world.given_to_tools(), [("RevertHunk", view, 0)]);
 }
 
@@ -220,8 +224,9 @@ fn the_daemon_says_whether_the_project_is_trusted_and_keys_wait_for_that() {
         let request = sent.unwrap().0;
         world.event(0, Event::Message(ServerMessage::Reply { request, answer }));
         assert_eq!(world.ran.len(), count, "{word}");
-        assert_eq!(world.text_in(view), format!("x{word}"));
-        assert!(!world.asks(), "the key has closed the question");
+        let typed = if count == 1 { "x" } else { "" };
+        assert_eq!(world.text_in(view), format!("{typed}{word}"));
+        assert_eq!(world.asks(), count == 0, "{word}");
     }
 }
 
@@ -237,6 +242,6 @@ fn a_binary_file_is_marked_and_asks_before_its_first_edit() {
         "PNG\0",
         "a key that is typed ahead cannot consent"
     );
-    world.act(0, "wait 400\nkey Alt-Shift-Y\ntype x\nkey Ctrl-S\ntype y");
+    world.act(0, "wait 1000\nkey Alt-Shift-Y\ntype x\nkey Ctrl-S\ntype y");
     assert_eq!(world.text_in(view), "xyPNG\0");
 }

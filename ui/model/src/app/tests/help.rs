@@ -1,7 +1,5 @@
 //! The help window, the palette's settings, and reloading `keys.toml`.
 
-use apex_replica::model::records::{COMMAND, TOOL_KEYS};
-
 use super::*;
 
 fn editing(width: u16, height: u16) -> (World, ViewId) {
@@ -52,12 +50,8 @@ fn the_main_keys_include_those_of_a_tool_that_starts_later() {
     let (mut world, _) = editing(80, 24);
     world.act(0, "key F1");
     assert!(!world.screen_has("Ctrl-P"));
-    let keys = TOOL_KEYS.at("ui1").set(vec![("Ctrl-P", "Files")]);
-    for change in [keys, COMMAND.at("Files").set(("ui1", "open a file"))] {
-        let op = change.into();
-        world.authority.node_mut().append_meta(op).unwrap();
-    }
-    world.pass(1);
+    world.set("command.Files", "ui1: open a file");
+    world.describe("ui1", |card| card.keys = vec![("Ctrl-P", "Files")]);
     assert!(world.screen_has("Ctrl-P") && world.screen_has("Esc closes"));
 }
 

@@ -12,7 +12,7 @@ mod staples;
 use apex_config::actions::Place;
 use apex_config::bundled;
 use apex_replica::model::entry::AttachmentKind;
-use apex_replica::model::records::{BUNDLED_TOOL, COMMAND, Setting, TOOL_ACTIONS, TOOL_ROLE};
+use apex_replica::model::records::{COMMAND, Setting};
 use apex_replica::model::tool::Coverage;
 use apex_replica::protocol::catalogue::{ListedTool, Listing, ToolState};
 use apex_replica::protocol::payload;
@@ -45,13 +45,17 @@ impl World {
 
     fn add_bundled_tools(&mut self) {
         for (tool, manifest) in bundled::manifests() {
-            self.record(BUNDLED_TOOL.at(tool.name).set("on"));
-            for role in tool.roles {
-                self.record(TOOL_ROLE.at((*role, tool.name)).set(Coverage::default()));
-            }
-            for (key, value) in apex_config::actions::records(tool.name, &manifest) {
-                self.record(Setting::new(&key, Some(value)));
-            }
+            let actions = apex_config::actions::rows_of(&manifest);
+            self.describe(tool.name, |card| {
+                card.profile.is_bundled = true;
+                card.profile.roles = tool
+                    .roles
+                    .iter()
+                    .map(|role| (*role, Coverage::default()))
+                    .collect();
+                card.titles = apex_config::actions::titles_of(&manifest);
+                card.actions = actions.as_deref();
+            });
 
             let rows = bundled::rows().filter(|(owner, _)| owner.name == tool.name);
             let names = rows.filter_map(|(_, row)| row.run.split(' ').next());
@@ -321,7 +325,7 @@ fn a_tool_gets_rows_but_neither_apexs_keys_nor_other_commands() {
         { run = 'Go near', label = 'Go near', menu = 'g s | f x' },\
         { run = 'Delete', label = 'Harmless', menu = 'M d' },\
         { run = 'rm x', label = 'Harmless', menu = 'M r' }]";
-    world.record(TOOL_ACTIONS.at("t").set(rows));
+    world.describe("t", |card| card.actions = Some(rows));
     world.add_tool("t", &["Go"]);
     world.add_tool("old", &["Gather"]);
     let rows = world.table_rows();
@@ -396,8 +400,11 @@ fn the_palette_offers_a_matching_tool_of_the_catalogue() {
         summary: "Checks spelling".into(),
         origin: String::new(),
         permissions: Vec::new(),
+        has_optional: false,
+        terms: apex_replica::model::card::Terms::default(),
         keys: Vec::new(),
         update: None,
+        languages: Vec::new(),
         is_removable: false,
     };
     let listing = Listing {

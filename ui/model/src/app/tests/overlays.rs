@@ -23,7 +23,8 @@ impl Rig {
         let mut world = World::new(80, 24);
         let window = world.open("/t/a.txt", source);
         let mut rig = Self { world, window };
-        rig.set("keys.ui1", "Ctrl-P Files");
+        rig.world
+            .describe("ui1", |card| card.keys = vec![("Ctrl-P", "Files")]);
         rig.set("tool.ui1.overlay-commands", "Files");
         rig.set("tool.ui1.provides-completions", "on");
         rig
@@ -160,7 +161,8 @@ fn a_macro_repeats_the_choice_in_a_picker_and_stops_at_a_prompt() {
             let mut rig = Rig::new("|\n");
             rig.world.disk.insert("/t/b".into(), "\n".into());
             rig.set("keys", keys);
-            rig.set("keys.ui1", "F12 Files");
+            rig.world
+                .describe("ui1", |card| card.keys = vec![("F12", "Files")]);
             rig.set("command.Files", "ui1: lists files");
             for typed in [&format!("{record}<F12>b<CR>{edit}"), play] {
                 rig.world.input(0, Input::command("New a.txt"));
@@ -439,7 +441,7 @@ fn a_built_in_picker_opens_while_edits_are_queued() {
 #[test]
 fn a_query_stays_out_of_the_file_while_find_is_missing() {
     let mut rig = Rig::new("|");
-    rig.set("keys.ui1", "");
+    rig.world.describe("ui1", |card| card.keys = vec![]);
     rig.act("key Ctrl-P\ntype main\\n");
     assert!(rig.shows("find is not running") && rig.shows("Shift-F2 cancels"));
     assert_eq!(rig.act("key Shift-F2\ntype x"), "x|");
@@ -449,7 +451,8 @@ fn a_query_stays_out_of_the_file_while_find_is_missing() {
 fn a_prompt_about_the_file_says_that_it_is_unavailable_in_a_private_buffer() {
     let mut rig = Rig::new("|");
     rig.set("command.RenameFile", "ui1: renames the file");
-    rig.set("keys.ui1", "Ctrl-P RenameFile");
+    rig.world
+        .describe("ui1", |card| card.keys = vec![("Ctrl-P", "RenameFile")]);
     rig.set("tool.ui1.overlay-commands", "RenameFile");
     rig.act("key F8\ntype Private\\n\nkey Ctrl-P\ntype main");
     assert!(rig.shows("> main") && rig.shows("private buffer; use another window; Esc closes"));

@@ -3,7 +3,7 @@
 use super::*;
 use crate::theme::{self, Depth, Files, Location, Surroundings};
 
-const FILES: Files = Files::new(
+const FILES: Files<'static> = Files::new(
     || {
         let paths = ["apex/themes/mine.toml", "apex/themes/broken.toml"];
         paths.map(|path| Location::new(path, false).unwrap()).into()

@@ -1,8 +1,10 @@
 //! Tools' keymaps, and the keys and steps that follow a tool's command. The test plays the tool.
 
+mod buttons;
 mod comparisons;
 mod consoles;
 mod every_key;
+mod every_question;
 mod input;
 mod questions;
 mod refusals;
@@ -16,7 +18,7 @@ use apex_replica::ids::{AttachmentId, ProposalId, Version};
 use apex_replica::model::entry::AttachmentKind;
 use apex_replica::model::keymap::{Binding, Keymap, Scope};
 use apex_replica::model::proposal::{Atomicity, Proposal};
-use apex_replica::model::records::{COMMAND, Setting, TOOL_KEYMAP, TOOL_KEYS, WIN_INPUT, WinInput};
+use apex_replica::model::records::{COMMAND, Setting, TOOL_KEYMAP, WIN_INPUT, WinInput};
 use apex_replica::protocol::call::{Origin, SelectionList, Step};
 use apex_replica::protocol::channel::{ToTool, ToUi};
 use apex_replica::protocol::overlay::{Completion, Event as Overlay, Update};
@@ -51,7 +53,8 @@ impl Rig {
             proposal: ProposalId::default(),
         };
         rig.set(COMMAND.at("Go").set(("t", "goes")));
-        rig.set(TOOL_KEYS.at("t").set(vec![("F12", "Go")]));
+        rig.world
+            .describe("t", |card| card.keys = vec![("F12", "Go")]);
         rig
     }
 
@@ -187,8 +190,10 @@ pub(super) fn attach(world: &mut World, connection: ConnectionId, name: &str) ->
 fn a_bundled_tool_keeps_a_key_that_another_has_too() {
     let mut rig = Rig::new("|");
     rig.set(COMMAND.at("Other").set(("a", "")));
-    rig.set(TOOL_KEYS.at("a").set(vec![("F12", "Other")]));
-    rig.set(apex_replica::model::records::BUNDLED_TOOL.at("t").set("on"));
+    rig.world
+        .describe("a", |card| card.keys = vec![("F12", "Other")]);
+    rig.world
+        .describe("t", |card| card.profile.is_bundled = true);
     rig.keys("F12");
     assert_eq!(rig.commands(), ["Go"]);
 }
@@ -198,7 +203,8 @@ fn the_key_after_the_git_menu_is_not_typed_if_the_menu_is_late_or_fails() {
     for (opens, expected) in [(true, &["Git", "Go"][..]), (false, &["Git"])] {
         let mut rig = Rig::new("|");
         rig.set(COMMAND.at("Git").set(("t", "lists")));
-        rig.set(TOOL_KEYS.at("t").set(vec![("F12", "Git")]));
+        rig.world
+            .describe("t", |card| card.keys = vec![("F12", "Git")]);
         rig.bind("mode", Scope::Mode("m".into()), &["c=Go>"]);
         rig.keys("F12 c");
         rig.world.pass(10_000);
@@ -382,7 +388,7 @@ fn keymaps_reach_a_later_ui_and_its_help() {
 #[test]
 fn a_recorded_command_never_reaches_the_shell_after_its_tool_has_stopped() {
     let mut rig = Rig::new("|");
-    rig.set(TOOL_KEYS.at("t").clear());
+    rig.world.describe("t", |card| card.keys.clear());
     rig.bind_here(&["x=Go ; touch y"]);
     rig.keys("Alt-H q x");
     rig.finish();

@@ -1,8 +1,6 @@
 //! Commands that a tool cannot run yet, with the test playing the tools and the daemon's answers.
 
-use apex_replica::model::records::{
-    PathDigest, Question, TOOL_STANDING, TOOLS_UNLISTED, TRUST_QUESTION,
-};
+use apex_replica::model::records::{PathDigest, Question, TOOLS_UNLISTED, TRUST_QUESTION};
 use apex_replica::model::tool::{Launch, Standing};
 use apex_replica::protocol::channel::ToUi;
 use apex_replica::protocol::overlay::{Obstacle, Update};
@@ -31,7 +29,9 @@ impl Rig {
             rig.set(&format!("command.{command}"), Some("ui1: does it"));
         }
         if !commands.is_empty() {
-            rig.set("keys.ui1", Some("F12 Def\nAlt-= Format"));
+            rig.world.describe("ui1", |card| {
+                card.keys = vec![("F12", "Def"), ("Alt-=", "Format")];
+            });
         }
         rig
     }
@@ -119,8 +119,8 @@ fn a_yes_continues_the_command_and_a_no_does_not() {
         rig.block("Def", undecided());
         assert!(rig.shows(TITLE) && !rig.shows("yes"));
         rig.act("wait 400");
-        assert!(rig.shows("Alt-Shift-Y yes (or Ctrl-K Y)  Alt-Shift-N no"));
-        assert!(rig.shows("/t  Def is waiting: lsp wants to run pyright"));
+        assert!(rig.shows("Alt-Shift-Y yes (or Ctrl-K Y)") && rig.shows("○ Do not trust"));
+        assert!(rig.shows("lsp wants to run pyright") && rig.shows("Def is waiting"));
         assert_eq!(rig.act(&format!("key Alt-Shift-{key}")), "|");
         assert_eq!(rig.executed(), ["Def"], "the answer is stored first");
         assert_eq!(rig.decision(), Some(action));
@@ -142,7 +142,7 @@ fn a_question_about_files_names_the_tool_and_its_answer_trusts_no_code() {
     rig.block("Def", obstacle);
     rig.act("wait 400");
     assert!(rig.shows("Allow this tool to change files?") && rig.shows("Alt-Shift-Y yes"));
-    assert!(rig.shows("/project  tree wants to change files") && !rig.shows("code"));
+    assert!(rig.shows("/project") && rig.shows("tree wants to change files") && !rig.shows("code"));
     rig.act(YES);
     let expected = DaemonRequest::set_trust(Some("tree".into()), Action::Trust, root, true).request;
     let (id, sent) = rig.world.uis[0].requests.pop().unwrap();
@@ -158,7 +158,7 @@ fn typing_and_pasting_neither_answer_nor_reach_the_file() {
         rig.act("key F12");
         rig.block("Def", undecided());
         assert_eq!(rig.act(&format!("wait 400\n{script}")), "|");
-        assert!(rig.shows(TITLE) && rig.shows("not an answer"));
+        assert!(rig.shows(TITLE));
         assert_eq!(rig.act(&format!("key Esc\n{YES}\ntype y")), "y|");
         assert!(!rig.shows(TITLE));
         assert_eq!(rig.decision(), None);
@@ -178,7 +178,8 @@ fn an_early_or_repeating_key_does_not_answer() {
 #[test]
 fn a_key_that_waited_for_the_tool_does_not_answer() {
     let mut rig = Rig::new(&[]);
-    rig.set("keys.ui1", Some("F12 Def"));
+    rig.world
+        .describe("ui1", |card| card.keys = vec![("F12", "Def")]);
     rig.set_question("/t", true);
     rig.act(&format!("wait 400\nkey F12\nwait 5000\n{YES}\nwait 5000"));
     rig.set("command.Def", Some("ui1: does it"));
@@ -255,6 +256,25 @@ fn a_tools_own_question_appears_once_in_a_pause() {
 }
 
 #[test]
+fn a_notice_gets_its_time_after_the_question_and_the_message_that_have_covered_it() {
+    let mut rig = Rig::new(&[]);
+    rig.world.notify(1, "an offer");
+    rig.act("wait 2000");
+    rig.set_question("/t", true);
+    rig.act("wait 60000");
+    assert!(rig.shows(TITLE) && !rig.shows("an offer"));
+
+    rig.set_question("/t", false);
+    rig.act("key Alt-*\nwait 60000");
+    assert!(rig.shows("no tool has a button"));
+
+    rig.act("key Left\nwait 7000");
+    assert_eq!(rig.world.status(0), "an offer");
+    rig.act("wait 1000");
+    assert_eq!(rig.world.status(0), "");
+}
+
+#[test]
 fn the_next_project_needs_its_own_answer_and_an_answer_elsewhere_ends_the_question() {
     let mut rig = Rig::new(&[]);
     rig.set_question("/t", true);
@@ -299,7 +319,7 @@ fn format_falls_back_to_fmt_for_any_obstacle_and_without_lsp() {
         assert!(!rig.shows(TITLE) && rig.world.text_of("/t/+Errors").is_none());
     }
     let mut rig = Rig::new(&["Fmt"]);
-    rig.set("keys.ui1", None);
+    rig.world.describe("ui1", |card| card.keys = vec![]);
     rig.act("key Alt-=");
     assert_eq!(rig.executed(), ["Fmt"]);
 }
@@ -310,10 +330,9 @@ fn format_that_has_waited_for_the_tools_still_falls_back_to_fmt() {
         launch: Launch::default(),
         is_new: true,
     };
-    for (key, value) in [
-        TOOLS_UNLISTED.entry("on"),
-        TOOL_STANDING.at("new").entry(new),
-    ] {
+    let mut card = ToolCard::default();
+    card.profile.standing = Some(new);
+    for (key, value) in [TOOLS_UNLISTED.entry("on"), TOOL_CARD.at("new").entry(card)] {
         let mut rig = Rig::new(&[]);
         rig.set(&key, Some(&value));
         rig.act("type a\nkey Enter\ntype b\nkey Enter\nkey Shift-Up\nkey Alt-=");

@@ -1,7 +1,8 @@
 //! Keys in a console. Its field is edited like any text, so only sending is special.
 
-use apex_config::commands;
+use apex_commands::exec::route::declared;
 use apex_replica::ids::ViewId;
+use apex_replica::model::card::Occasion;
 use apex_replica::model::console;
 use apex_replica::plan::Plan;
 use apex_replica::small_map::SmallMap;
@@ -143,7 +144,7 @@ pub(crate) fn click(ws: &mut Workspace, view: ViewId, mouse: Mouse) -> Option<In
 fn row_command(ws: &Workspace, view: ViewId) -> Option<(String, String)> {
     views(ws, view).filter(|[transcript, _]| view == *transcript)?;
     let tool = ws.state().any_dock_of(view)?.tool;
-    let command = commands::on(ws.state().meta(), tool, "transcript")?;
+    let command = declared::on(ws.state().meta(), tool, Occasion::Transcript)?;
     Some((tool.into(), command))
 }
 

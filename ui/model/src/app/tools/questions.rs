@@ -1,15 +1,15 @@
-//! The `+Grants` and `+Trust` windows, which list the session's unanswered questions. They open by
-//! themselves only with the acme preset.
+//! The session's unanswered questions about tools, as a reminder and as the text of the windows
+//! `+Grants` and `+Trust`. Those open by themselves only with the acme preset.
 
 use apex_commands::exec::{ON_SAVE_TOOLS, TRUST_WINDOW, files_answer};
 use apex_replica::model::access::Access;
+use apex_replica::model::card::PermissionRequest;
 use apex_replica::model::entry::MetaOp;
-use apex_replica::model::meta::Grant;
 use apex_replica::model::records::{
-    ACCESS_QUESTION, FILES_QUESTION, FilesQuestion, GRANT_DETAILS, Question, TRUST_QUESTION,
+    ACCESS_QUESTION, FILES_QUESTION, FilesQuestion, Question, TOOL_CARD, TOOL_PROFILE,
+    TRUST_QUESTION,
 };
 use apex_replica::model::reserved::GRANTS_WINDOW;
-use apex_replica::protocol::wording::is_optional_permission;
 use apex_replica::replica::node::NodeError;
 use apex_replica::replica::rewriting;
 use apex_replica::replica::windows::{self, Placement};
@@ -34,12 +34,27 @@ pub(crate) fn update_all(ws: &mut Workspace) {
 
 pub(crate) fn on_meta(ws: &mut Workspace, op: &MetaOp) {
     match op {
-        MetaOp::GrantAsked { .. } | MetaOp::GrantDecided { .. } => update_grants(ws),
         MetaOp::Setting { key, .. } if TRUST_QUESTION.parameter(key).is_some() => update_trust(ws),
         MetaOp::Setting { key, .. } if FILES_QUESTION.parameter(key).is_some() => update_trust(ws),
         MetaOp::Setting { key, .. } if ACCESS_QUESTION.parameter(key).is_some() => update_trust(ws),
-        MetaOp::Setting { key, .. } if GRANT_DETAILS.parameter(key).is_some() => update_grants(ws),
+        MetaOp::Setting { key, .. } if let Some(tool) = TOOL_CARD.parameter(key) => {
+            update_grants(ws);
+            uncover_news(ws, tool);
+        }
         _ => {}
+    }
+}
+
+/// Lets the user see at once that a tool needs permission or is broken. The message from saving its
+/// file would hide that until the next key.
+fn uncover_news(ws: &mut Workspace, tool: &str) {
+    let card = TOOL_CARD
+        .at(tool)
+        .get(ws.state().meta())
+        .unwrap_or_default();
+    let is_news = card.fault.is_some() || card.request.is_some() && !is_optional_tool(tool);
+    if is_news && !ws.message.is_alarm {
+        ws.clear_message();
     }
 }
 
@@ -53,12 +68,40 @@ pub(crate) fn show_grants(ws: &mut Workspace) -> Result {
     Ok(())
 }
 
-/// Returns what is still unanswered, and the command that answers it.
-pub(crate) fn reminder(ws: &Workspace) -> Option<(String, &'static str)> {
-    if awaits_trust(ws) {
-        return Some(("project not trusted".into(), "Trust"));
+/// Returns the tools that wait for an answer, each with its request.
+pub(crate) fn requests(ws: &Workspace) -> impl Iterator<Item = (&str, PermissionRequest)> {
+    let cards = TOOL_CARD.members(ws.state().meta());
+    cards.filter_map(|(tool, card)| Some((tool, card.request?)))
+}
+
+/// Returns whether granting a tool is a choice that apex does not remind the user of.
+pub(crate) fn is_optional_tool(tool: &str) -> bool {
+    ON_SAVE_TOOLS.contains(&tool)
+}
+
+/// Something that is still unanswered.
+pub(crate) struct Reminder {
+    pub(crate) problem: String,
+    /// The command that deals with it.
+    pub(crate) command: &'static str,
+    /// The action that opens its question.
+    pub(crate) action: &'static str,
+}
+
+/// A new tool comes first, because a question about trust has appeared by itself.
+pub(crate) fn reminder(ws: &Workspace) -> Option<Reminder> {
+    if let Some(problem) = grants_reminder(ws) {
+        return Some(Reminder {
+            problem,
+            command: "Grants",
+            action: "permission-requests",
+        });
     }
-    Some((grants_reminder(ws)?, "Grants"))
+    awaits_trust(ws).then(|| Reminder {
+        problem: "project not trusted".into(),
+        command: "Trust",
+        action: "trust-question",
+    })
 }
 
 /// `Trust` acts on the project of the current window, so other projects do not count.
@@ -88,17 +131,27 @@ fn is_here(ws: &Workspace, root: &str) -> bool {
 }
 
 fn grants_reminder(ws: &Workspace) -> Option<String> {
-    let grants = ws.state().meta().grants.iter();
-    let open = grants.filter(|(tool, grant)| {
-        grant.is_granted.is_none() && !ON_SAVE_TOOLS.contains(&tool.as_str())
+    let meta = ws.state().meta();
+    let mut waiting = TOOL_PROFILE.members(meta).filter_map(|(tool, profile)| {
+        // This runs for every frame, so only the cards that may have a request are read.
+        let may_ask = profile.is_asking && !is_optional_tool(tool);
+        Some((
+            tool,
+            may_ask.then(|| TOOL_CARD.at(tool).get(meta))??.request?,
+        ))
     });
-    let tools = match open.count() {
-        0 => return None,
-        1 => "1 tool needs".into(),
-        count => format!("{count} tools need"),
-    };
-    let is_closed = ws.state().buffer_named(GRANTS_WINDOW).is_none();
-    is_closed.then(|| format!("{tools} permission"))
+    let (tool, request) = waiting.next()?;
+    if ws.state().buffer_named(GRANTS_WINDOW).is_some() {
+        return None;
+    }
+
+    Some(match waiting.count() {
+        0 if request.is_older_running => {
+            format!("{tool} has changed, and its previous version runs")
+        }
+        0 => format!("{tool} needs permission"),
+        others => format!("{tool} and {others} more need permission"),
+    })
 }
 
 fn update_grants(ws: &mut Workspace) {
@@ -158,11 +211,9 @@ fn show_questions(
 
 /// Returns the text of `+Grants`.
 fn questions(ws: &Workspace) -> String {
-    let grants = ws.state().meta().grants.iter();
-    let open = grants.filter(|(_, grant)| grant.is_granted.is_none());
-    let details = |tool: &str| GRANT_DETAILS.at(tool).get(ws.state().meta());
-    let each = open.map(|(tool, grant)| question(tool, details(tool).unwrap_or_default(), grant));
-    let text: String = each.collect();
+    let text: String = requests(ws)
+        .map(|(tool, request)| question(tool, &request))
+        .collect();
     match text.is_empty() {
         true => text,
         false => HEAD.to_owned() + &text,
@@ -170,23 +221,19 @@ fn questions(ws: &Workspace) -> String {
 }
 
 /// Returns the possible answers to a tool's request, followed by its details and permissions.
-fn question(tool: &str, details: &str, grant: &Grant) -> String {
+fn question(tool: &str, request: &PermissionRequest) -> String {
     let mut text = format!("Grant {tool}\n");
-    let optional = grant
-        .wants
-        .iter()
-        .filter(|want| is_optional_permission(want));
-    if (1..grant.wants.len()).contains(&optional.count()) {
+    if request.is_divisible {
         text.push_str(&format!("Grant {tool} {NEEDED}\n"));
     }
     text.push_str(&format!("Deny {tool}\n"));
-    for line in details.lines() {
+    for line in &request.details {
         text.push_str(&format!("  {line}\n"));
     }
-    for want in &grant.wants {
+    for want in &request.permissions {
         text.push_str(&format!("\t{want}\n"));
     }
-    if grant.wants.is_empty() {
+    if request.permissions.is_empty() {
         text.push_str("\tNo permissions; it only needs approval to run\n");
     }
     text.push('\n');
@@ -234,18 +281,23 @@ mod tests {
 
     #[test]
     fn a_question_has_its_answers_as_commands() {
-        let grant = |wants: &[&str]| Grant {
-            sha256: [0; 32],
-            wants: wants.iter().map(ToString::to_string).collect(),
-            is_granted: None,
+        let request = PermissionRequest {
+            details: vec!["a.b 1".into(), "Summary: s".into()],
+            permissions: vec![
+                "notify (optional): tells".into(),
+                "shard.follow meta: reads".into(),
+            ],
+            is_divisible: true,
+            ..PermissionRequest::default()
         };
-        let asked = grant(&["notify (optional): tells", "shard.follow meta: reads"]);
         assert_eq!(
-            question("a", "a.b 1\nSummary: s", &asked),
+            question("a", &request),
             "Grant a\nGrant a needed\nDeny a\n  a.b 1\n  Summary: s\n\tnotify (optional): tells\n\
              \tshard.follow meta: reads\n\n"
         );
-        assert!(!question("a", "", &grant(&["notify (optional): tells"])).contains("needed"));
-        assert!(question("a", "", &grant(&[])).contains("\tNo permissions"));
+        assert_eq!(
+            question("a", &PermissionRequest::default()),
+            "Grant a\nDeny a\n\tNo permissions; it only needs approval to run\n\n"
+        );
     }
 }

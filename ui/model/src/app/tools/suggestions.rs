@@ -1,6 +1,7 @@
 //! Esc dismisses the ghost text at the cursor, which a tool has suggested without being asked.
 
 use apex_replica::ids::AttachmentId;
+use apex_replica::model::card::Occasion;
 use apex_replica::model::decoration::{Item, Kind, Layer};
 
 use crate::app::intent::Intent;
@@ -29,7 +30,7 @@ pub(crate) fn dismiss(ws: &mut Workspace) -> Option<Intent> {
     ws.dismissed = Some((id.clone(), version));
     ws.decorations.set(id.clone(), Some(rest));
     let tool = tools::name(ws, id.tool);
-    let command = tools::command_on(ws, tool, "dismissal")?;
+    let command = tools::command_on(ws, tool, Occasion::Dismissal)?;
     Some(Intent::tool(ws, view, tool, &command))
 }
 

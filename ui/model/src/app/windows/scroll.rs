@@ -5,7 +5,7 @@ pub(crate) mod sideways;
 use std::collections::BTreeMap;
 
 use apex_replica::ids::{Version, ViewId, WindowId};
-use apex_replica::model::decoration::{Kind, Layer, LayerId};
+use apex_replica::model::decoration::{ButtonPlace, Kind, Layer, LayerId};
 use apex_replica::model::entry::BufferKind;
 use apex_replica::model::records::CONSOLE_TRANSCRIPT;
 use apex_replica::text::Span;
@@ -20,7 +20,8 @@ use crate::layout::wrap::{Top, Wrap};
 
 /// The fewest rows of context on each side of a jump's target.
 const JUMP_MARGIN_MIN: u16 = 3;
-const ADDING_TEXT: [Kind; 5] = [
+const ADDING_TEXT: [Kind; 6] = [
+    Kind::Button(ButtonPlace::Above),
     Kind::Inline,
     Kind::LineAbove,
     Kind::LineBelow,

@@ -69,6 +69,10 @@ impl Problem {
         }
     }
 
+    pub(crate) fn cause(&self) -> &str {
+        &self.cause
+    }
+
     /// Returns whether the line is valid, but another one binds the same keys.
     #[must_use]
     pub const fn is_duplicate(&self) -> bool {

@@ -3,7 +3,7 @@
 //! Every query is a binary search, so a row costs the same in a layer of any size.
 
 use apex_replica::ids::{BufferId, Version};
-use apex_replica::model::decoration::{Item, Kind, Layer};
+use apex_replica::model::decoration::{ButtonPlace, Item, Kind, Layer};
 use apex_replica::replica::node::decorations::Store;
 use apex_replica::sort::Sort;
 use apex_replica::text::Span;
@@ -17,6 +17,14 @@ const SEARCH_COUNT_MAX: usize = 64;
 const INLAY_COUNT_MAX: usize = 8;
 /// The kinds that change the cells inside a line.
 const INLAID: &[Kind] = &[Kind::Inline, Kind::Ghost, Kind::Conceal];
+pub(crate) const BUTTONS_ABOVE: &[Kind] = &[Kind::Button(ButtonPlace::Above)];
+/// The kinds that can add rows.
+const ADDING_LINES: &[Kind] = &[
+    Kind::LineAbove,
+    Kind::LineBelow,
+    Kind::Ghost,
+    Kind::Button(ButtonPlace::Above),
+];
 
 /// The decorations of one view, at the current version of its buffer.
 #[derive(Clone, Copy, Debug, Default)]
@@ -84,7 +92,7 @@ impl<'a> Decor<'a> {
         let has = |kinds| decor.layers(kinds).next().is_some();
         Self {
             has_inlays: has(INLAID),
-            has_lines: has(&[Kind::LineAbove, Kind::LineBelow, Kind::Ghost][..]),
+            has_lines: has(ADDING_LINES),
             ..decor
         }
     }

@@ -7,7 +7,7 @@ use apex_replica::model::decoration::Kind;
 use apex_replica::text::{Span, Text};
 
 use super::aligned::{Aligned, Gap};
-use super::decor::Virtual;
+use super::decor::{BUTTONS_ABOVE, Virtual};
 use super::decorated::DecoratedRow;
 use super::flow::{Flow, Wrap};
 
@@ -199,6 +199,9 @@ impl<'a> Flow<'a> {
         };
         if starts_line {
             block.above = self.decor.lines(&[Kind::LineAbove], line);
+            // All buttons share one row, which the first stands for.
+            let first = self.decor.texts(BUTTONS_ABOVE, line).next();
+            block.above.extend(first.map(|(_, content)| content));
         }
         if self.wrap == Wrap::Off {
             block.below.extend(self.decor.ghost_lines(line));

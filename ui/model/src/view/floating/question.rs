@@ -1,60 +1,84 @@
-//! A question from apex itself. It has no frame and replaces the row of messages, which no tool
-//! can cover.
+//! A question above its choices. Nothing is cut off: a long one scrolls.
 
-use super::{tail, width_of, write};
+use super::cursor::wrap_plain;
+use super::{cells, frame, inside, line, row_role, write};
 use crate::layout::{Rect, Size};
-use crate::theme::{Role, Surface};
 use crate::view::grid::Grid;
 
-const HEIGHT: u16 = 2;
-const GAP: u16 = 2;
+const WIDTH_MAX: u16 = 100;
+/// The columns of the frame, its padding and the bullets, which only choices can have.
+const MARGIN_WIDTH: u16 = 6;
 
-/// The row of messages has only apex's own words.
 #[derive(Debug)]
-pub(crate) struct Contents<'a> {
-    pub(crate) title: &'a str,
-    /// Keys and their meanings. Those that do not fit are left out.
-    pub(crate) answers: &'a [(&'a str, &'a str)],
-    /// What the question is about. It is clipped last, and at its start.
-    pub(crate) subject: &'a str,
-    pub(crate) detail: &'a str,
-    /// The columns that the subject must leave for the detail.
-    pub(crate) detail_width_min: u16,
+pub(crate) struct Page {
+    area: Rect,
+    /// Each with the index of its choice.
+    lines: Vec<(String, Option<usize>)>,
 }
 
-pub(crate) fn paint(grid: &mut Grid, contents: &Contents<'_>) {
-    let [own, other] = [0, 1].map(|distance| grid.message_row(distance));
-    let plain = grid
-        .looks
-        .over(Role::plain(Surface::TagFocused), "ui.question");
-    let strong = grid.looks.over(plain, "markup.bold");
-    grid.fill(own, plain);
-    grid.fill(other, plain);
-
-    let mut rest = write(grid, own.indented(1), contents.title, strong, &[]);
-    for (key, meaning) in contents.answers {
-        if GAP + width_of(key) + 1 + width_of(meaning) > rest.width {
-            break;
+impl Page {
+    pub(crate) fn new<'a>(text: &str, choices: impl Iterator<Item = &'a str>, size: Size) -> Self {
+        let width = size.width.min(WIDTH_MAX);
+        let wrap = |text: &str| wrap_plain(text, width.saturating_sub(MARGIN_WIDTH).max(1));
+        let text = wrap(text);
+        let mut lines: Vec<_> = text.iter().map(|it| (format!("  {it}"), None)).collect();
+        lines.push((String::new(), None));
+        for (index, choice) in choices.enumerate() {
+            for (row, text) in wrap(choice).iter().enumerate() {
+                let bullet = if row == 0 { '○' } else { ' ' };
+                lines.push((format!("{bullet} {text}"), Some(index)));
+            }
         }
-        rest = write(grid, rest.indented(GAP), key, strong, &[]);
-        rest = write(grid, rest.indented(1), meaning, plain, &[]);
+        let area = Rect {
+            x: (size.width - width) / 2,
+            y: 1,
+            width,
+            height: cells(lines.len() + 2).min(size.height.saturating_sub(1)),
+        };
+        Self { area, lines }
     }
 
-    let mut rest = other.indented(1);
-    let room = |rest: Rect| rest.width.saturating_sub(contents.detail_width_min);
-    if width_of(contents.subject) > room(rest) {
-        rest = write(grid, rest, "…", strong, &[]);
+    pub(crate) fn height(&self) -> usize {
+        inside(self.area).height.into()
     }
-    rest = write(grid, rest, tail(contents.subject, room(rest)), strong, &[]);
-    write(grid, rest.indented(GAP), contents.detail, plain, &[]);
-    grid.cursor = grid.cursor.filter(|(_, y)| ![own.y, other.y].contains(y));
-}
 
-/// Returns whether a question covers a row of a screen.
-pub(crate) fn covers(size: Size, has_status_row: bool, y: u16) -> bool {
-    if has_status_row {
-        y.saturating_add(HEIGHT) >= size.height
-    } else {
-        y < HEIGHT
+    pub(crate) fn last_top(&self) -> usize {
+        self.lines.len().saturating_sub(self.height())
+    }
+
+    /// Returns whether the last line is visible if this is the first.
+    pub(crate) fn shows_end(&self, top: usize) -> bool {
+        top >= self.last_top()
+    }
+
+    /// Returns the first visible line while a choice is selected.
+    pub(crate) fn top_for(&self, choice: usize) -> usize {
+        let first = self.lines.iter().position(|it| it.1 == Some(choice));
+        first.unwrap_or(0).min(self.last_top())
+    }
+
+    pub(crate) fn choice_at(&self, top: usize, x: u16, y: u16) -> Option<usize> {
+        let area = inside(self.area);
+        let row = y.checked_sub(area.y).filter(|row| *row < area.height)?;
+        let (_, choice) = self
+            .lines
+            .get(top.min(self.last_top()) + usize::from(row))?;
+        choice.filter(|_| (area.x..area.right()).contains(&x))
+    }
+
+    pub(crate) fn paint(
+        &self,
+        grid: &mut Grid,
+        [title, keys]: [&str; 2],
+        top: usize,
+        selected: Option<usize>,
+    ) {
+        let area = frame(grid, self.area, title, keys);
+        grid.cursor = None;
+        for (y, (text, choice)) in (0..area.height).zip(&self.lines[top.min(self.last_top())..]) {
+            let role = row_role(grid, selected.is_some() && *choice == selected);
+            grid.fill(line(area, y), role);
+            write(grid, line(area, y), text, role, &[]);
+        }
     }
 }

@@ -15,10 +15,10 @@ use apex_replica::replica::windows;
 use apex_replica::text::name::quote;
 
 use crate::exec::context::{Context, Purpose};
-use crate::exec::effect::Step;
 use crate::exec::error::{Error, Result};
 use crate::exec::invocation::Invocation;
 use crate::exec::obstacle;
+use crate::exec::question::Step;
 use crate::exec::resolution::Saving;
 use crate::exec::save::Save;
 

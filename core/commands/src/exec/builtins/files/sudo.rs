@@ -10,12 +10,15 @@ use apex_replica::model::records::Unwritable;
 use apex_replica::protocol::ErrorCode;
 use apex_replica::protocol::request::{self, FileRequest};
 use apex_replica::replica::windows;
+use apex_replica::text::name::one_line;
 
 use super::exit;
 use crate::exec::context::{Context, Purpose};
 use crate::exec::effect::Effect;
 use crate::exec::error::{Error, Result, Severity};
+use crate::exec::invocation::Invocation;
 use crate::exec::kind::Kind;
+use crate::exec::question::{Question, Step};
 use crate::exec::save::{Save, SudoSave};
 
 /// Makes the offer if the user's own save lacked permission. Returns the error to report.
@@ -32,13 +35,21 @@ pub(super) fn offer(cx: &mut Context<'_>, save: &Save, mut error: Error) -> Erro
         if obstacle == Unwritable::Owner && save.cause == SaveCause::Put {
             error.severity = Severity::Alert;
         }
-        cx.emit(Effect::OfferSudo(SudoSave {
+        let retry = Invocation::SudoSave(SudoSave {
             buffer: save.buffer,
             version: buffer.version(),
             path: save.target().into(),
             is_forced: save.is_forced,
             password: Vec::new().into(),
-        }));
+        });
+        cx.emit(Effect::Ask(Question::yes_or_no(
+            "Save this file as root, with sudo?",
+            format!(
+                "{} is read-only and was not saved.",
+                one_line(save.target())
+            ),
+            Step::new("Save with sudo", retry),
+        )));
     }
     error
 }
@@ -46,8 +57,6 @@ pub(super) fn offer(cx: &mut Context<'_>, save: &Save, mut error: Error) -> Erro
 /// Unlike other saves, it is never deferred or repeated, which would retain the password.
 pub(crate) fn write(cx: &mut Context<'_>, save: SudoSave) -> Result {
     let id = save.buffer;
-    // The user's yes was not for an earlier question about running text.
-    cx.runtime.question = None;
     cx.task().kind = Kind::SaveAll;
     cx.task().is_private = cx.env.state().is_private(id);
     super::report_beside(cx, id);

@@ -7,11 +7,11 @@ use alloc::vec;
 use apex_replica::ids::ViewId;
 
 use crate::exec::context::Context;
-use crate::exec::effect::Step;
 use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
 use crate::exec::invocation::Invocation;
 use crate::exec::obstacle;
+use crate::exec::question::Step;
 use crate::exec::resolution::{Resolution, Sequel};
 
 /// Fails if a body has changes whose loss has not been accepted. `line` is the command that

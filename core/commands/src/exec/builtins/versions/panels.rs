@@ -6,7 +6,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use apex_replica::ids::ViewId;
-use apex_replica::model::comparison::{Description, Mode, Row};
+use apex_replica::model::comparison::{Description, Mode};
+use apex_replica::model::table::TableRow;
 use apex_replica::protocol::comparison::{ComparisonRequest, Content, Show};
 use apex_replica::protocol::request::{FileRequest, Request};
 use apex_replica::protocol::versions::{Since, VersionRequest};
@@ -103,7 +104,7 @@ pub(super) fn list_changes(cx: &mut Context<'_>, since: String) -> Result {
 }
 
 /// `History` makes it with this argument.
-fn new_list(name: String, argument: &str, rows: Vec<Row>) -> List {
+fn new_list(name: String, argument: &str, rows: Vec<TableRow>) -> List {
     List {
         source: format!("History {argument}"),
         button: match is_of_project(&name) {
@@ -216,7 +217,7 @@ pub(super) fn restore_rows(cx: &mut Context<'_>, view: ViewId, wanted: Rows) -> 
                     .filter(|_| takes_all)
                     .map(String::from),
             );
-            let is_selected = lists::is_checked(&row);
+            let is_selected = row.is_checked();
             let is_wanted = |it: &Subject| is_selected || takes_all && it.label != rows::TRANSIENT;
             subjects.extend(Subject::parse(&list, &row.id).filter(is_wanted));
         }

@@ -7,12 +7,10 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use apex_replica::model::comparison::Row;
 use apex_replica::model::panel::Check;
+use apex_replica::model::table::TableRow;
 use apex_replica::protocol::versions::{FileVersion, ProjectChanges};
 use apex_replica::stored::history::{FileChange, HistoryMark, Remark};
-
-use crate::exec::builtins::lists::aligned;
 
 /// Ends the name of each list.
 pub(super) const SUFFIX: &str = "+History";
@@ -52,62 +50,66 @@ impl Subject {
     }
 }
 
-pub(super) fn of_versions(versions: &[FileVersion]) -> Vec<Row> {
+pub(super) fn of_versions(versions: &[FileVersion]) -> Vec<TableRow> {
     let current = versions.iter().find(|it| it.current).map(|it| it.id);
-    aligned(versions, |it| {
-        let note = if current == Some(it.id) {
+    let row = |version: &FileVersion| {
+        let note = if current == Some(version.id) {
             "current"
         } else {
             ""
         };
         let cells = [
-            it.time.clone(),
-            it.author.clone(),
-            it.reason.clone(),
-            format!("+{} -{}", it.added, it.removed),
+            version.time.clone(),
+            version.author.clone(),
+            version.reason.clone(),
+            format!("+{} -{}", version.added, version.removed),
             note.into(),
         ];
-        (format!("{}\t{}\t", it.id, it.time), cells)
-    })
+        TableRow::new(format!("{}\t{}\t", version.id, version.time), cells)
+    };
+    versions.iter().map(row).collect()
 }
 
 /// `root` ends in a slash.
-pub(super) fn of_changes(changes: &ProjectChanges, root: &str) -> Vec<Row> {
-    aligned(&changes.files, |it: &FileChange| {
-        let path = it.path.strip_prefix(root).unwrap_or(&it.path);
-        let id = match it.before {
+pub(super) fn of_changes(changes: &ProjectChanges, root: &str) -> Vec<TableRow> {
+    let row = |file: &FileChange| {
+        let path = file.path.strip_prefix(root).unwrap_or(&file.path);
+        let id = match file.before {
             Some(id) => format!("{id}\t{}\t{path}", changes.since),
-            None if it.deleted => format!("{}\t{TRANSIENT}\t{path}", it.after),
+            None if file.deleted => format!("{}\t{TRANSIENT}\t{path}", file.after),
             None => format!("\t{}\t{path}", changes.since),
         };
         let cells = [
-            [Check::Off.mark(), path].concat(),
-            it.status().into(),
-            format!("+{} -{}", it.added, it.removed),
-            it.authors.join(", "),
+            path.into(),
+            file.status().into(),
+            format!("+{} -{}", file.added, file.removed),
+            file.authors.join(", "),
         ];
-        (id, cells)
-    })
+        TableRow {
+            check: Some(Check::Off),
+            ..TableRow::new(id, cells)
+        }
+    };
+    changes.files.iter().map(row).collect()
 }
 
-pub(super) fn of_problems(problems: &[Remark], root: &str) -> impl Iterator<Item = Row> {
-    problems.iter().map(move |it| {
-        let path = it.path.strip_prefix(root).unwrap_or(&it.path);
-        Row {
-            id: format!("{PROBLEM}{path}"),
-            text: format!("[!] {path}  cannot be restored: {}", it.reason),
-        }
+pub(super) fn of_problems(problems: &[Remark], root: &str) -> impl Iterator<Item = TableRow> {
+    problems.iter().map(move |problem| {
+        let path = problem.path.strip_prefix(root).unwrap_or(&problem.path);
+        let text = format!("[!] {path}  cannot be restored: {}", problem.reason);
+        TableRow::new(format!("{PROBLEM}{path}"), [text])
     })
 }
 
 /// The id of each row is an argument for `History since`.
-pub(super) fn of_moments(marks: Vec<HistoryMark>) -> Vec<Row> {
+pub(super) fn of_moments(marks: Vec<HistoryMark>) -> Vec<TableRow> {
     let marks = marks
         .into_iter()
         .map(|it| (it.name, format!("marked {} by {}", it.time, it.author)));
     let times = TIMES.map(|(time, meaning)| (time.into(), meaning.into()));
-    aligned(marks.chain(times), |(name, detail)| {
+    let row = |(name, detail): (String, String)| {
         let cells = [format!("since {name}"), detail];
-        (name, cells)
-    })
+        TableRow::new(name, cells)
+    };
+    marks.chain(times).map(row).collect()
 }

@@ -8,6 +8,7 @@ use core::fmt;
 
 use apex_replica::ids::ViewId;
 use apex_replica::model::panel::Check;
+use apex_replica::model::table::TableRow;
 use apex_replica::protocol::timeline::{
     Action, Approval, OnConflict, Operation, PlannedStep, Preview, Reversal, TakenBack,
     TimelineRequest,
@@ -19,11 +20,12 @@ use super::panels::{SELECT, close_others};
 use super::requests::{ask_timeline, counted};
 use super::rows::{OPERATION, PLAN, TIMELINE};
 use super::timeline::{self, Chosen};
-use crate::exec::builtins::lists::{self, List, aligned};
+use crate::exec::builtins::lists::{self, List, ShownRow};
 use crate::exec::builtins::tools;
 use crate::exec::context::Context;
-use crate::exec::effect::{Effect, Step};
+use crate::exec::effect::Effect;
 use crate::exec::error::{Error, Result};
+use crate::exec::question::{Question, Step};
 
 const APPROVE: &str = "History -approve";
 const PLAN_KEYS: &[(&str, &str)] = &[("Space", SELECT), ("u", APPROVE)];
@@ -178,18 +180,20 @@ pub(super) fn list_plan(cx: &mut Context<'_>, order: &str) -> Result {
         };
         order.digest = plan.digest;
 
-        let rows = aligned(plan.steps, |step| {
-            let mark = match step.action.is_change() {
-                true => Check::On.mark(),
-                false => "[!] ",
-            };
+        let row = |step: PlannedStep| {
+            let check = step.action.is_change().then_some(Check::On);
+            let warning = if check.is_some() { "" } else { "[!] " };
             let cells = [
-                [mark, &step.path].concat(),
+                [warning, &step.path].concat(),
                 step.action.label().into(),
                 step.detail,
             ];
-            (format!("{order}\t{}", step.path), cells)
-        });
+            TableRow {
+                check,
+                ..TableRow::new(format!("{order}\t{}", step.path), cells)
+            }
+        };
+        let rows = plan.steps.into_iter().map(row).collect();
         let name = format!("{}/{PLAN}", order.directory.trim_end_matches('/'));
         let list = List {
             activate: SELECT,
@@ -213,13 +217,11 @@ pub(super) fn approve_checked(cx: &mut Context<'_>, view: ViewId) -> Result {
     let rows = rows.unwrap_or_default();
     let first = rows.first().and_then(|row| row.id.split_once('\t'));
     let order = Order::parse(first.unwrap_or_default().0)?;
-    if !rows.iter().any(lists::is_checked) {
+    if !rows.iter().any(ShownRow::is_checked) {
         return Err(Error::hint("every file is left out; Space checks one"));
     }
 
-    let unchecked = rows
-        .iter()
-        .filter(|row| row.text.starts_with(Check::Off.mark()));
+    let unchecked = rows.iter().filter(|row| row.check == Some(Check::Off));
     let spared = unchecked.filter_map(|row| Some(row.id.split_once('\t')?.1.into()));
     let reversal = Reversal {
         spared: spared.collect(),
@@ -289,14 +291,15 @@ fn ask(cx: &mut Context<'_>, view: ViewId, mut order: Order, plan: &Preview) -> 
     };
 
     order.digest = plan.digest;
-    cx.emit(Effect::Choose {
+    cx.emit(Effect::Ask(Question {
         title: format!("{}?", plan.title),
         detail,
+        is_literal: false,
         steps: vec![
             Step::built_in(label, view, format!("{APPROVE} {order}")),
             Step::built_in("Leave files out…", view, format!("History -plan {order}")),
         ],
-    });
+    }));
     Error::hint("nothing has been changed")
 }
 

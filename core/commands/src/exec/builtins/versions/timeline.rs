@@ -10,6 +10,7 @@ use alloc::vec::Vec;
 
 use apex_replica::ids::ViewId;
 use apex_replica::model::comparison::{Description, Mode};
+use apex_replica::model::table::TableRow;
 use apex_replica::protocol::comparison::{Content, Show};
 use apex_replica::protocol::request::{FileRequest, Request};
 use apex_replica::protocol::timeline::{ChangedFile, Timeline, TimelineRequest};
@@ -20,7 +21,7 @@ use super::panels::close_others;
 use super::requests::ask_timeline;
 use super::rows::{OPERATION, TIMELINE};
 use crate::exec::builtins::comparisons;
-use crate::exec::builtins::lists::{self, List, aligned};
+use crate::exec::builtins::lists::{self, List};
 use crate::exec::context::Context;
 use crate::exec::error::{Error, Result};
 
@@ -56,21 +57,13 @@ pub(super) fn list(cx: &mut Context<'_>) -> Result {
                     "this project has no operations yet; `History mark NAME` starts its timeline",
                 ));
             }
-            let rows = aligned(operations, |it| {
-                let [id, time, author, summary, files] = it.cells();
+            let rows = Vec::from_iter(operations.into_iter().map(|operation| {
+                let [id, time, author, summary, files] = operation.cells();
                 // The month, the day and the minute leave room for the summary.
                 let time = time.get(5..16).unwrap_or(&time).into();
-                (
-                    id.clone(),
-                    [
-                        id,
-                        time,
-                        author.replace(" (apex history)", ""),
-                        summary,
-                        files,
-                    ],
-                )
-            });
+                let author = author.replace(" (apex history)", "");
+                TableRow::new(id.clone(), [id, time, author, summary, files])
+            }));
             let name = format!("{}/{TIMELINE}", root.trim_end_matches('/'));
             let list = List {
                 size: u16::try_from(rows.len()).unwrap_or(ROWS_MAX).min(ROWS_MAX),
@@ -107,14 +100,17 @@ fn list_files_of(cx: &mut Context<'_>, Chosen { root, id, path }: Chosen) -> Res
             if files.is_empty() && !cx.is_refresh() {
                 return Err(Error::hint("there are no changed files in this row"));
             }
-            let rows = aligned(files, |it| {
-                let remark = match it.problem {
+            let rows = Vec::from_iter(files.into_iter().map(|file| {
+                let remark = match file.problem {
                     Some(why) => format!("not stored: {why}"),
-                    None if it.reverted => "taken back".into(),
+                    None if file.reverted => "taken back".into(),
                     None => String::new(),
                 };
-                (format!("{id}\t{}", it.path), [it.path, it.status, remark])
-            });
+                TableRow::new(
+                    format!("{id}\t{}", file.path),
+                    [file.path, file.status, remark],
+                )
+            }));
             let list = List {
                 activate: "History -change enter",
                 follow: "History -change",

@@ -14,10 +14,10 @@ use apex_replica::model::{labels, preset};
 use apex_replica::text::name;
 
 use crate::exec::context::{Context, Then};
-use crate::exec::effect::Step;
 use crate::exec::error::{Error, Result};
 use crate::exec::invocation::Invocation;
 use crate::exec::obstacle;
+use crate::exec::question::Step;
 use crate::exec::resolution::{Resolution, Saving, Sequel};
 
 /// With the acme preset, an unnamed window with fewer characters is closed without a warning.

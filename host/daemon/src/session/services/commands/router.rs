@@ -6,8 +6,9 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use apex_commands::exec::absence::{Absence, after_removal};
-use apex_commands::exec::{absent_tool, is_tool_command, sets_variables};
+use apex_commands::exec::readiness::after_removal;
+use apex_commands::exec::route::{self, Route};
+use apex_commands::exec::{is_tool_command, sets_variables};
 use apex_replica::ids::{AttachmentId, ExecId, Millis, SERVER, ViewId};
 use apex_replica::limits;
 use apex_replica::model::buffer::Buffer;
@@ -68,19 +69,22 @@ impl Command {
 
     /// Returns whether its tool may still start. Compiling has no deadline.
     fn awaits_tool(&mut self, ctx: &Context) -> bool {
-        let starting = |it: &Submission| absence(ctx.state(), it).filter(Absence::is_temporary);
+        let starting = |submission: &Submission| match route_of(ctx.state(), submission) {
+            Route::Wait(tool) => Some(tool),
+            _ => None,
+        };
         if self.attempts.is_none() && starting(&self.submission).is_none() {
             self.attempts = Some(Attempts::begin(ctx.state(), &mut self.submission));
         }
 
         let late = starting(&self.submission);
-        if let Some(late) = &late {
-            self.tool = Some(late.tool.into());
+        if let Some(late) = late {
+            self.tool = Some(late.into());
         }
 
         let awaited = match late {
             None => Awaited::Leader,
-            Some(it) if ctx.compiling.iter().any(|tool| tool == it.tool) => Awaited::Compiler,
+            Some(late) if ctx.compiling.iter().any(|tool| tool == late) => Awaited::Compiler,
             Some(_) => Awaited::Tool,
         };
         if awaited == Awaited::Compiler
@@ -100,10 +104,13 @@ impl Command {
     }
 }
 
-fn absence<'a>(state: &'a State, submission: &Submission) -> Option<Absence<'a>> {
-    let Submission { mode, text, window } = submission;
-    absent_tool(state, text, ViewId::Body(*window))
-        .filter(|_| matches!(mode, Mode::Execute | Mode::Wait))
+fn route_of<'a>(state: &'a State, submission: &Submission) -> Route<'a> {
+    match submission.mode {
+        Mode::Execute | Mode::Wait => {
+            route::resolve(state, &submission.text, ViewId::Body(submission.window))
+        }
+        _ => Route::BuiltIn,
+    }
 }
 
 fn deadline(ctx: &Context) -> Millis {
@@ -339,10 +346,7 @@ impl Router {
             return Err(ErrorMessage::new(ErrorCode::Denied, message));
         }
         let removal = || after_removal(state.meta(), command.tool.as_ref()?, &submission.text);
-        if let Some(error) = absence(state, &submission)
-            .map(Absence::into_error)
-            .or_else(removal)
-        {
+        if let Some(error) = route_of(state, &submission).error().or_else(removal) {
             return Err(ErrorMessage::new(ErrorCode::Retry, error));
         }
         if is_for_tool && is_private {

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use apex_commands::exec;
-use apex_config::fallbacks;
+use apex_commands::exec::route::fallbacks;
 use apex_replica::ids::{AttachmentId, ConnectionId, ExecId, ViewId};
 use apex_replica::model::state::State;
 use apex_replica::model::tool::ToolRole;
@@ -42,7 +42,8 @@ impl Attempts {
             exec::is_tool_command(state, text) || ToolRole::of_command(word(text)).is_some();
         if is_for_tool && matches!(submission.mode, Mode::Execute | Mode::Wait) {
             let view = ViewId::Body(submission.window);
-            attempts.remaining = fallbacks::chain(state, word(text), view).into();
+            let chain = fallbacks::chain(state, word(text), view);
+            attempts.remaining = chain.into_iter().map(|link| link.name).collect();
             attempts.advance(submission);
         }
         attempts

@@ -5,8 +5,9 @@ use std::fs::{self, File};
 use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
-use apex_replica::model::comparison::{Row, TEXT_LEN_MAX};
+use apex_replica::model::comparison::TEXT_LEN_MAX;
 use apex_replica::model::state::State;
+use apex_replica::model::table::TableRow;
 use apex_replica::protocol::comparison::{Content, NO_FILE, Pairing, Show};
 use apex_replica::protocol::{ErrorCode, ErrorMessage};
 use apex_replica::text::name::quote;
@@ -94,7 +95,7 @@ fn file(path: &Path, other: &Path) -> Result<String, ErrorMessage> {
     Ok(name_of(&path))
 }
 
-fn differing(before: &Path, after: &Path) -> Result<Vec<Row>, ErrorMessage> {
+fn differing(before: &Path, after: &Path) -> Result<Vec<TableRow>, ErrorMessage> {
     let mut names = BTreeSet::new();
     add_files(before, &mut names)?;
     add_files(after, &mut names)?;
@@ -108,10 +109,8 @@ fn differing(before: &Path, after: &Path) -> Result<Vec<Row>, ErrorMessage> {
             [_, None] => 'D',
         };
         let [old, new] = sides.map(|side| side.map_or_else(|| NO_FILE.into(), |it| target(&it)));
-        rows.push(Row {
-            id: format!("{} {}", quote(&old), quote(&new)),
-            text: format!("{status} {}", name_of(&name)),
-        });
+        let id = format!("{} {}", quote(&old), quote(&new));
+        rows.push(TableRow::new(id, [format!("{status} {}", name_of(&name))]));
         if rows.len() > ROW_COUNT_MAX {
             return Err(failure(
                 after,

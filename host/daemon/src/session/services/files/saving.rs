@@ -1,7 +1,8 @@
 //! Writes buffers to disk: exactly the requested version, and only for the client that leads it.
 //!
-//! A save waits for its version to arrive, copies the buffer, waits for hooks, waits for earlier
-//! saves of the same buffer, and is then written on another thread.
+//! A save waits for its version to arrive, and that of a script also for tools that are starting.
+//! It then copies the buffer, waits for hooks, waits for earlier saves of the same buffer, and is
+//! written on another thread.
 
 mod hooks;
 pub(super) mod job;
@@ -48,7 +49,7 @@ pub(super) enum Event {
 pub(super) struct Saves {
     mailbox: Mailbox<Event>,
     backups: PathBuf,
-    /// Saves that arrived before their version, each with its deadline.
+    /// Saves that arrived before their version or their tools, each with its deadline.
     early: Vec<(Reply, Save, Millis)>,
     pub(super) hooks: Hooks,
     /// The version whose next save may create a file that is gone, because an agent has asked.
@@ -113,7 +114,7 @@ impl Saves {
         client: Reply,
         save: Save,
     ) {
-        if is_early(ctx.state(), &save) {
+        if is_early(ctx, &self.hooks, &client, &save) {
             let deadline = ctx.now().after(PUT_WAIT_MS);
             return self.early.push((client, save, deadline));
         }
@@ -129,10 +130,14 @@ impl Saves {
         }
     }
 
-    /// Fails the saves whose version has not arrived in time.
+    /// Fails the saves whose version or tools have not arrived in time.
     pub(super) fn fail_late(&mut self, ctx: &mut Context, now: Millis) {
         for (client, save, _) in self.early.extract_if(.., |(.., end)| *end <= now) {
-            let message = "not written: the latest edits did not reach the daemon; save again";
+            let cause = match self.hooks.starting_tool(ctx, &client, &save) {
+                Some(tool) => format!("{tool} is still starting, and may have to format the file"),
+                None => "the latest edits did not reach the daemon".into(),
+            };
+            let message = format!("not written: {cause}; save again");
             let error = ErrorMessage::new(ErrorCode::Retry, message);
             fail(ctx, &client, save.buffer, &error);
         }
@@ -149,7 +154,8 @@ impl Saves {
         if !self.is_waiting() {
             return;
         }
-        let has_arrived = |(_, save, _): &mut (_, Save, _)| !is_early(ctx.state(), save);
+        let has_arrived =
+            |(client, save, _): &mut (Reply, Save, _)| !is_early(ctx, &self.hooks, client, save);
         let arrived: Vec<_> = self.early.extract_if(.., has_arrived).collect();
         for (client, save, _) in arrived {
             self.request(ctx, &tracker.loader, client, save);
@@ -297,10 +303,11 @@ impl Saves {
     }
 }
 
-/// Returns whether the version to save is still on its way.
-fn is_early(state: &State, save: &Save) -> bool {
-    let buffer = state.buffer(save.buffer);
-    buffer.is_some_and(|buffer| buffer.version() < save.version)
+/// Returns whether the version to save is still on its way, or a tool that may hook the save.
+fn is_early(ctx: &Context, hooks: &Hooks, client: &Reply, save: &Save) -> bool {
+    let buffer = ctx.state().buffer(save.buffer);
+    let lacks_version = buffer.is_some_and(|buffer| buffer.version() < save.version);
+    lacks_version || hooks.starting_tool(ctx, client, save).is_some()
 }
 
 fn record(

@@ -6,6 +6,7 @@ use apex_replica::ids::Shard;
 use apex_replica::limits::GRACE_UI_MS;
 use apex_replica::model::entry::{AttachmentKind, BufferOp, SaveCause};
 use apex_replica::model::proposal::Change;
+use apex_replica::model::records::TOOLS_UNLISTED;
 use apex_replica::protocol::request::Save;
 use apex_replica::replica::authority::Output;
 use apex_replica::text::Span;
@@ -13,6 +14,7 @@ use apex_replica::text::edit::Splice;
 use tokio::sync::mpsc::UnboundedReceiver;
 
 use super::*;
+use crate::session::context::InToolHost;
 use crate::storage::disk::DiskError;
 use crate::storage::disk::testing::TempDir;
 
@@ -180,6 +182,29 @@ fn a_piece_keeps_code_points_whole() {
     let start = "a".repeat(apex_replica::limits::PIECE_LEN_MAX - 1);
     assert_eq!(first_piece(&format!("{start}é")), start);
     assert_eq!(first_piece("aé"), "aé");
+}
+
+#[tokio::test]
+async fn a_scripts_save_waits_for_starting_tools_and_is_refused_if_they_are_late() {
+    let mut rig = Rig::new();
+    let id = rig.load("a").await;
+    rig.edit(id);
+    rig.ctx.in_tool_host = InToolHost::Used;
+    rig.ctx.append_meta(TOOLS_UNLISTED.set("on").into());
+    let path = rig.dir.path().join("a");
+
+    rig.save(id);
+    rig.wait();
+    let error = rig.answer().await.unwrap_err();
+    assert!(error.message.contains("is still starting"), "{error}");
+    assert_eq!(std::fs::read_to_string(&path).unwrap(), "old\n");
+
+    rig.save(id);
+    rig.advance();
+    assert!(rig.files.is_save_waiting());
+    rig.ctx.append_meta(TOOLS_UNLISTED.clear().into());
+    assert_eq!(rig.answer().await, Ok(Answer::Done));
+    assert_eq!(std::fs::read_to_string(&path).unwrap(), "new old\n");
 }
 
 #[tokio::test]

@@ -5,11 +5,13 @@ use std::path::{Path, PathBuf};
 use apex_replica::model::proposal::Change;
 use apex_replica::model::records::{LAST_BUILD, PROJECT_SETTING, PathDigest};
 use apex_replica::protocol::{ErrorCode, ErrorMessage, Run};
+use apex_replica::settings::conventions::{self, Topic};
 
-use super::packages;
+use super::builders::Build;
 use crate::channels::reply::Reply;
 use crate::session::context::{Context, Then};
 use crate::storage::files::path_of;
+use crate::trust::TrustStore;
 
 /// The setting with the command for projects that have not been given one.
 const DEFAULT_SETTING: &str = "build.command";
@@ -24,7 +26,11 @@ pub(super) fn keep_package(run: &mut Run, output: &str, last: &mut String) {
 }
 
 /// Returns the command to run. An explicit command is remembered for the project's next build.
-pub(super) fn choose_command(ctx: &mut Context, run: &Run) -> Result<String, ErrorMessage> {
+pub(super) fn choose_command(
+    ctx: &mut Context,
+    run: &Run,
+    trust: Option<&TrustStore>,
+) -> Result<String, ErrorMessage> {
     let root = &run.directory;
     let last = LAST_BUILD.at(PathDigest::of(root));
     if !run.command.is_empty() {
@@ -36,17 +42,30 @@ pub(super) fn choose_command(ctx: &mut Context, run: &Run) -> Result<String, Err
     let default = meta.settings.get(DEFAULT_SETTING).map(String::as_str);
     let project = PathDigest::of(root.trim_end_matches('/'));
     let own = PROJECT_SETTING.at((project, DEFAULT_SETTING));
-    let configured = last
-        .get(meta)
-        .or(own.get(meta))
-        .or(default)
-        .map(String::from);
-    configured
-        .or_else(|| packages::command(&path_of(root), &directories(run)))
-        .ok_or_else(|| {
-            let message = format!("no build command yet; run `Build COMMAND` once for {root}");
-            ErrorMessage::new(ErrorCode::NotFound, message)
-        })
+    if let Some(configured) = last.get(meta).or(own.get(meta)).or(default) {
+        return Ok(configured.into());
+    }
+
+    let builders = conventions::tables(&meta.settings, Topic::Builder);
+    let directories = directories(run);
+    let Some(build) = Build::find(&builders, &path_of(root), &directories) else {
+        let message = format!("no build command yet; run `Build COMMAND` once for {root}");
+        return Err(ErrorMessage::new(ErrorCode::NotFound, message));
+    };
+
+    // Granting a package trusts no project.
+    if let Some(command) = build.packaged_command() {
+        require_trust(trust, root).map_err(|why| {
+            let message = format!("cannot run `{command}`, which comes from a package: {why}");
+            ErrorMessage::new(ErrorCode::Denied, message)
+        })?;
+    }
+    Ok(build.line())
+}
+
+fn require_trust(trust: Option<&TrustStore>, root: &str) -> Result<(), String> {
+    let trust = trust.ok_or("this daemon trusts no project; use `Build COMMAND`")?;
+    trust.require(root).map_err(|why| why.to_string())
 }
 
 /// Replaces the previous build's output with the new command line.

@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 
 use apex_replica::log::SharedRecord;
 use apex_replica::model::entry::{BufferKind, BufferOp, MetaOp, Op, TermOp};
-use apex_replica::model::records::{PROJECT_MARKERS, PathDigest, TOOL_ROLE, USER_DIRECTORY};
+use apex_replica::model::records::{PROJECT_MARKERS, PathDigest, TOOL_PROFILE, USER_DIRECTORY};
 use apex_replica::model::state::State;
 use tokio::task::JoinSet;
 
@@ -100,9 +100,10 @@ impl Markers {
     }
 
     fn reset(&mut self, state: &State) {
-        let markers = TOOL_ROLE
+        let roles = TOOL_PROFILE
             .members(state.meta())
-            .flat_map(|(_, it)| it.projects);
+            .flat_map(|(_, profile)| profile.roles);
+        let markers = roles.flat_map(|(_, coverage)| coverage.projects);
         *self = Self {
             wanted: markers.map(String::from).collect(),
             is_stale: false,

@@ -7,7 +7,6 @@ use std::sync::Arc;
 use apex_daemon::project::search::Search;
 use apex_daemon::storage::files::{name_of, path_of};
 use apex_daemon::tasks;
-use apex_replica::ids::ViewId;
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::BufferKind;
 use apex_replica::model::records::{USER_DIRECTORY, USER_PROJECT};
@@ -127,7 +126,7 @@ fn files_under<'a>(state: &'a State, path: &'a Path) -> impl Iterator<Item = (St
 /// Returns the user's project or directory if it contains a path, and otherwise the outermost
 /// directory that has an open file and contains the path.
 fn root_of(state: &State, path: &Path) -> Option<PathBuf> {
-    let top = state.buffer_of(ViewId::Top).and_then(|id| state.buffer(id));
+    let top = state.top_row();
     let user = top.and_then(|top| USER_PROJECT.get(top).or_else(|| USER_DIRECTORY.get(top)));
     let user = user.map(|name| path_of(name).components().collect::<PathBuf>());
     user.filter(|root| path.starts_with(root)).or_else(|| {

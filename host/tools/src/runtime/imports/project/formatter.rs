@@ -4,137 +4,68 @@ mod evidence;
 
 use std::path::Path;
 
-use self::evidence::Evidence::{self, Enabled, Exists, Member, Words};
+use apex_replica::settings::conventions::{ConventionTable, Field};
 
-/// A sign that a project formats some languages with a program.
-struct Sign {
-    formatter: &'static str,
-    languages: &'static str,
-    /// The names of files, of which one must exist.
-    files: &'static str,
-    evidence: Evidence,
-}
+/// Returns the formatter of a file. The nearest directory up to `top` that has one of the `signs`
+/// decides. `lineage` is the file's language and those that it is like.
+pub(super) fn of_project<'a>(
+    signs: &[ConventionTable<'a>],
+    file: &Path,
+    top: &Path,
+    lineage: &[&str],
+) -> Option<&'a str> {
+    let (hints, certain): (Vec<_>, Vec<_>) = signs
+        .iter()
+        .filter(|sign| is_for(sign, lineage))
+        .partition(|sign| sign.has(Field::LastResort));
 
-const fn sign(
-    formatter: &'static str,
-    languages: &'static str,
-    files: &'static str,
-    evidence: Evidence,
-) -> Sign {
-    Sign {
-        formatter,
-        languages,
-        files,
-        evidence,
-    }
-}
-
-const SCRIPTS: &str = "javascript typescript tsx json";
-const BIOME: &str = "javascript typescript tsx json css";
-const PRETTIER: &str = "javascript typescript tsx json css scss html yaml markdown graphql";
-const PRETTIER_FILES: &str = "\
-    .prettierrc .prettierrc.json .prettierrc.json5 .prettierrc.yaml .prettierrc.yml \
-    .prettierrc.toml .prettierrc.js .prettierrc.cjs .prettierrc.mjs .prettierrc.ts \
-    prettier.config.js prettier.config.cjs prettier.config.mjs prettier.config.ts \
-    .prettierrc.cts .prettierrc.mts prettier.config.cts prettier.config.mts";
-const BIOME_FILES: &str = "biome.json biome.jsonc .biome.json .biome.jsonc";
-const DPRINT_FILES: &str = "dprint.json dprint.jsonc .dprint.json .dprint.jsonc";
-const HOOKS: &str = ".pre-commit-config.yaml";
-const GRADLE: &str = "build.gradle build.gradle.kts";
-
-/// In one directory, the first sign that holds decides. A formatter is absent if the servers for
-/// its language run it themselves, as they do rustfmt and clang-format.
-#[rustfmt::skip]
-const SIGNS: &[Sign] = &[
-    sign("prettier", "svelte", "package.json", Words("prettier-plugin-svelte")),
-    sign("prettier", "astro", "package.json", Words("prettier-plugin-astro")),
-    sign("prettier", "php", "package.json", Words("@prettier/plugin-php")),
-    sign("prettier", "xml", "package.json", Words("@prettier/plugin-xml")),
-    sign("prettier", PRETTIER, PRETTIER_FILES, Exists),
-    sign("oxfmt", BIOME, ".oxfmtrc.json .oxfmtrc.jsonc", Exists),
-    sign("dprint", SCRIPTS, DPRINT_FILES, Exists),
-    sign("dprint", "markdown", DPRINT_FILES, Words("/markdown-")),
-    sign("dprint", "toml", DPRINT_FILES, Words("/toml-")),
-    sign("biome", "javascript typescript tsx", BIOME_FILES, Enabled("javascript")),
-    sign("biome", "json", BIOME_FILES, Enabled("json")),
-    sign("biome", "css", BIOME_FILES, Enabled("css")),
-    sign("prettier", PRETTIER, "package.json", Member("/prettier")),
-    sign("prettier", PRETTIER, HOOKS, Words("id: prettier")),
-    sign("deno", SCRIPTS, "deno.json deno.jsonc", Words("fmt:")),
-    sign("yamlfmt", "yaml", ".yamlfmt .yamlfmt.yaml .yamlfmt.yml", Exists),
-    sign("ruff", "python", HOOKS, Words("id: ruff-format")),
-    sign("black", "python", HOOKS, Words("id: black")),
-    sign("black", "python", HOOKS, Words("id: black-jupyter")),
-    sign("ruff", "python", "pyproject.toml", Words("[tool.ruff.format]")),
-    sign("ruff", "python", "ruff.toml .ruff.toml", Words("[format]")),
-    sign("black", "python", "pyproject.toml", Words("[tool.black]")),
-    sign("yapf", "python", "pyproject.toml", Words("[tool.yapf]")),
-    sign("yapf", "python", ".style.yapf", Exists),
-    sign("yapf", "python", "setup.cfg", Words("[yapf]")),
-    sign("taplo", "toml", "taplo.toml .taplo.toml", Exists),
-    sign("tombi", "toml", "tombi.toml .tombi.toml", Exists),
-    sign("stylua", "lua", "stylua.toml .stylua.toml", Exists),
-    sign("google-java-format", "java", GRADLE, Words("googleJavaFormat")),
-    sign("google-java-format", "java", "pom.xml", Words("googleJavaFormat")),
-    sign("google-java-format", "java", "pom.xml", Words("fmt-maven-plugin")),
-    sign("spotless", "java", "pom.xml", Words("spotless-maven-plugin")),
-    sign("ktfmt", "kotlin", GRADLE, Words("ktfmt")),
-    sign("ktlint", "kotlin", GRADLE, Words("ktlint")),
-    sign("spotless", "java kotlin", GRADLE, Words("spotless")),
-    sign("fourmolu", "haskell", "fourmolu.yaml", Exists),
-    sign("swiftformat", "swift", ".swiftformat", Exists),
-    sign("csharpier", "csharp", ".csharpierrc .csharpierrc.json .csharpierrc.yaml", Exists),
-    sign("pint", "php", "pint.json", Exists),
-    sign("php-cs-fixer", "php", ".php-cs-fixer.php .php-cs-fixer.dist.php", Exists),
-    sign("alejandra", "nix", "flake.nix", Words("alejandra")),
-    sign("gersemi", "cmake", ".gersemirc", Exists),
-    sign("cmake-format", "cmake", ".cmake-format .cmake-format.py .cmake-format.yaml", Exists),
-    sign("zprint", "clojure", ".zprint.edn .zprintrc", Exists),
-];
-
-/// These count only if no directory has one of the [`SIGNS`], because the program may be there as
-/// a library or a linter.
-#[rustfmt::skip]
-const HINTS: &[Sign] = &[
-    sign("prettier", PRETTIER, "package.json package.yaml", Words("prettier:")),
-    sign("ruff", "python", "pyproject.toml", Words("[tool.ruff")),
-    sign("ruff", "python", "ruff.toml .ruff.toml", Exists),
-];
-
-/// The languages that do not share the formatters of the language that they are like.
-const APART: &[&str] = &["svelte", "astro", "scss"];
-
-/// Returns the formatter of a file. The nearest directory up to `top` that has a sign decides.
-/// `lineage` is the file's language and those that it is like.
-pub(super) fn of_project(file: &Path, top: &Path, lineage: &[&str]) -> Option<&'static str> {
-    let apart = lineage.iter().position(|it| APART.contains(it));
-    let lineage = apart.map_or(lineage, |index| &lineage[..=index]);
-    let applies = |sign: &&Sign| sign.languages.split(' ').any(|it| lineage.contains(&it));
-    let nearest = |signs: &'static [Sign]| {
+    let nearest = |signs: &[&ConventionTable<'a>]| {
         let mut directories = file
             .ancestors()
             .skip(1)
-            .take_while(|dir| dir.starts_with(top));
-        directories.find_map(|dir| signs.iter().filter(applies).find(|sign| sign.holds(dir)))
+            .take_while(|directory| directory.starts_with(top));
+        directories.find_map(|directory| signs.iter().find_map(|sign| shown_by(sign, directory)))
     };
-    Some(nearest(SIGNS).or_else(|| nearest(HINTS))?.formatter)
+    nearest(&certain).or_else(|| nearest(&hints))
 }
 
-impl Sign {
-    fn holds(&self, directory: &Path) -> bool {
-        let mut names = self.files.split(' ');
-        names.any(|name| self.evidence.is_in(&directory.join(name)))
-    }
+/// The nearest language that the sign mentions decides.
+fn is_for(sign: &ConventionTable<'_>, lineage: &[&str]) -> bool {
+    let lists = |field, language: &str| {
+        let mut names = sign.list(field);
+        names.any(|name| name.eq_ignore_ascii_case(language))
+    };
+    lineage
+        .iter()
+        .take_while(|language| !lists(Field::Except, language))
+        .any(|language| lists(Field::Languages, language))
+}
+
+/// Returns a sign's formatter if a directory has that sign.
+fn shown_by<'a>(sign: &ConventionTable<'a>, directory: &Path) -> Option<&'a str> {
+    let formatter = sign.text(Field::Formatter)?;
+    let mut names = sign.list(Field::Files);
+    let is_there = names.any(|name| evidence::is_in(sign, &directory.join(name)));
+    is_there.then_some(formatter)
 }
 
 #[cfg(test)]
 mod tests {
+    use std::collections::BTreeMap;
     use std::fs;
 
+    use apex_replica::settings::conventions::{self, Topic};
     use apex_replica::settings::language;
 
     use super::*;
     use crate::testing::TempDir;
+
+    const HOOKS: &str = ".pre-commit-config.yaml";
+
+    fn signs() -> Vec<ConventionTable<'static>> {
+        static NO_SETTINGS: BTreeMap<String, String> = BTreeMap::new();
+        conventions::tables(&NO_SETTINGS, Topic::FormatterSign)
+    }
 
     /// Returns the formatter of `project/src/file`, among files whose paths start above `project`.
     fn found(lineage: &str, files: &[(&str, &str)]) -> Option<&'static str> {
@@ -145,16 +76,15 @@ mod tests {
             fs::write(outer.path().join(path), text).unwrap();
         }
         let lineage: Vec<_> = lineage.split(' ').collect();
-        of_project(&top.join("src/file"), &top, &lineage)
+        of_project(&signs(), &top.join("src/file"), &top, &lineage)
     }
 
     #[test]
     fn every_language_of_the_table_exists() {
-        for name in SIGNS
-            .iter()
-            .chain(HINTS)
-            .flat_map(|sign| sign.languages.split(' '))
-        {
+        let languages = |sign: &ConventionTable<'static>| {
+            sign.list(Field::Languages).chain(sign.list(Field::Except))
+        };
+        for name in signs().iter().flat_map(languages) {
             assert_eq!(language::named(name).map(|it| it.name), Some(name));
         }
     }
@@ -219,6 +149,8 @@ mod tests {
         for (language, name, text, expected) in [
             ("typescript", "biome.json", no_css, Some("biome")),
             ("css", "biome.json", no_css, None),
+            ("less scss css", "biome.json", "{}", None),
+            ("less scss css", ".prettierrc", "", Some("prettier")),
             ("typescript", "biome.jsonc", linter, None),
             ("typescript", "biome.json", "{ /* unfinished", Some("biome")),
             ("typescript", "prettier.config.mts", "", Some("prettier")),

@@ -10,6 +10,7 @@ use crate::app::commands::call::IfHung;
 use crate::app::commands::obstacles::{Failure, Remedy};
 use crate::app::input::queue::Step;
 use crate::app::overlay::assist::popup::Popup;
+use crate::app::overlay::protected::question::Question;
 use crate::app::overlay::stack::Overlays;
 use crate::app::tools;
 use crate::app::workspace::Workspace;
@@ -49,7 +50,12 @@ impl Calls<'_> {
         match remedy? {
             // It would take the keys from whatever the user has turned to.
             Remedy::HandOver(next) if self.is_unwanted_dialog(ws, &next) => {}
-            Remedy::Ask(question) => self.keys.overlays.protected.trust.ask(question),
+            Remedy::Ask(request) => self
+                .keys
+                .overlays
+                .protected
+                .asking
+                .ask(ws, Question::of_trust(request)),
             Remedy::HandOver(next) | Remedy::Report(next) => return Some(next),
         }
         None
@@ -87,13 +93,14 @@ impl Calls<'_> {
             Update::Secret(question) => return self.ask_secret(ws, tool, question),
             Update::Offer(steps) => {
                 dialogs.cancel(ws);
-                protected.choice.offer_for(ws, tool, steps);
+                let question = Question::of_offer(ws, tool, &steps);
+                protected.asking.ask(ws, question);
                 return self.running.move_on(true);
             }
             Update::Close(id) => {
                 let is_closed = |of, other| of == tool && other == id;
                 protected.secret.withdraw(is_closed);
-                protected.choice.withdraw_offer(is_closed);
+                protected.asking.withdraw_offer(is_closed);
             }
             // This names no request, so the steps of a running call take precedence.
             Update::CommandFinished(_) if self.running.awaits_tool() => return,
@@ -132,7 +139,7 @@ impl Calls<'_> {
         ws.segments.retain(|tool, _| !is_gone(*tool));
         let overlays = &mut self.keys.overlays;
         overlays.protected.secret.withdraw(|tool, _| is_gone(tool));
-        overlays.protected.choice.withdraw(is_gone);
+        overlays.protected.asking.withdraw(is_gone);
         overlays.assist.disconnect(stopped);
         overlays.dialogs.disconnect(ws, stopped);
     }

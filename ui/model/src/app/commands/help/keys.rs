@@ -198,9 +198,8 @@ fn tool_keys(ws: &Workspace, active: &[Binding]) -> String {
             return None;
         };
         let word = line.split(' ').next()?;
-        let starting = exec::absent_tool(ws.state(), word, ws.command_view());
-        let can_run =
-            exec::is_tool_command(ws.state(), word) || starting.is_some_and(|it| it.is_temporary());
+        let can_run = exec::is_tool_command(ws.state(), word)
+            || exec::route::resolve(ws.state(), word, ws.command_view()).reaches_tool();
         let offer = records::COMMAND.at(word);
         let summary = offer.get(ws.state().meta()).map_or("", |(_, it)| it);
         let keys = code(&binding.keys.to_string());

@@ -1,4 +1,4 @@
-//! The user's snippets, from files in the format of VS Code.
+//! The snippets of the user and of packages, from files in the format of VS Code.
 //!
 //! Such a file is JSON with comments and trailing commas. Each entry is parsed on its own, so that
 //! a mistake costs only that entry.
@@ -46,6 +46,8 @@ impl UserSnippet {
 
 #[derive(Debug, Default)]
 pub(crate) struct Library {
+    /// The names and contents of the user's files.
+    own: Vec<(String, String)>,
     snippets: Vec<Rc<UserSnippet>>,
     /// The entries that were ignored, each with its file, line and cause.
     pub(crate) problems: Vec<String>,
@@ -55,8 +57,17 @@ impl Library {
     /// Reads files, given as names and contents. `LANGUAGE.json` is for one language, and the
     /// entries of `NAME.code-snippets` are for those in their `scope`.
     pub(crate) fn new(files: &[(String, String)]) -> Self {
+        Self::with_packaged(files.to_vec(), &[])
+    }
+
+    /// Replaces the files from packages. Of two snippets with one prefix, Tab takes the user's.
+    pub(crate) fn set_packaged(&mut self, files: &[(String, String)]) {
+        *self = Self::with_packaged(std::mem::take(&mut self.own), files);
+    }
+
+    fn with_packaged(own: Vec<(String, String)>, packaged: &[(String, String)]) -> Self {
         let mut library = Self::default();
-        for (file, text) in files {
+        for (file, text) in own.iter().chain(packaged) {
             let text = plain_json(text);
             let entries = entries(&text);
             if entries.is_empty() && !is_filler(&text) {
@@ -72,7 +83,7 @@ impl Library {
                 }
             }
         }
-        library
+        Self { own, ..library }
     }
 
     /// An error has its line, counted from the entry's first.
@@ -94,6 +105,7 @@ impl Library {
             .ok_or_else(|| wrong("body"))?
             .join("\n");
         let description = strings(&entry.description).map(|lines| lines.join(" "));
+        let file = file.rsplit('/').next().unwrap_or(file);
         let scope = file.strip_suffix(".json").unwrap_or(&entry.scope);
         for prefix in prefixes
             .into_iter()

@@ -17,6 +17,7 @@ use crate::app::editor::complete::{common_prefix, split_path};
 use crate::app::presence;
 use crate::app::table::ArgumentPrompt;
 use crate::app::terminal::attention;
+use crate::app::tools::buttons::ToolButton;
 use crate::app::tools::rows;
 use crate::app::workspace::Workspace;
 use crate::app::workspace::geometry::names;
@@ -40,6 +41,7 @@ pub(super) enum Target {
     Row(ViewId, Version, u64),
     Session(String),
     Run(exec::Invocation),
+    Button(ToolButton),
 }
 
 pub(super) type Entries = Vec<(Item, Target)>;

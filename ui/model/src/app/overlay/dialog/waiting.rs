@@ -1,6 +1,8 @@
 //! Explains why a tool has not answered a command, and decides when to stop waiting for its start.
 
-use apex_commands::exec::{self, Invocation, absence};
+use apex_commands::exec::Invocation;
+use apex_commands::exec::readiness;
+use apex_commands::exec::route::{self, Route};
 use apex_replica::ids::RequestId;
 use apex_replica::model::tool::Standing;
 use apex_replica::protocol::request::{DaemonRequest, ToolRequest};
@@ -42,10 +44,12 @@ pub(super) fn is_over(
         return Ok(true);
     }
 
-    if let Some(absence) = tools::absent_tool(ws.state(), command.name(), view) {
-        return absence.refusal.map_or(Ok(false), Err);
+    match tools::route(ws.state(), command.name(), view) {
+        Route::Wait(_) => return Ok(false),
+        Route::Refuse { reason, .. } => return Err(reason),
+        Route::BuiltIn | Route::Tool(_) | Route::Shell => {}
     }
-    if let Some(error) = absence::after_removal(meta, &command.tool, &command.line) {
+    if let Some(error) = readiness::after_removal(meta, &command.tool, &command.line) {
         return Err(error);
     }
 
@@ -74,11 +78,13 @@ pub(super) fn explain(
         Some(_) => None,
     };
 
-    let remedy = standing.and_then(|it| absence::remedy(tool, it));
+    let remedy = standing.and_then(|it| readiness::remedy(tool, it));
     remedy.map_or_else(|| wait("is starting"), Err)
 }
 
 /// Returns whether the session itself says what has become of the tool.
 fn is_listed(ws: &Workspace, command: &ToolCommand) -> bool {
-    exec::absent_tool(ws.state(), command.name(), ws.command_view()).is_some()
+    route::resolve(ws.state(), command.name(), ws.command_view())
+        .absent_tool()
+        .is_some()
 }

@@ -22,7 +22,7 @@ use crate::app::tools::{self, channel};
 use crate::app::workspace::Workspace;
 use crate::input::Input;
 use crate::remote::{LoginEffect, UNKNOWN_HOST};
-use crate::view::floating::question;
+use crate::view::floating::banner;
 use crate::view::floating::secret::Contents;
 
 const ANSWERS: &[(&str, &str)] = &[("Enter", "answer"), ("Esc", "cancel")];
@@ -381,14 +381,14 @@ impl Prompt {
             ),
             Stage::Withdrawn => ("Result of sudo", &[("Enter", "close")]),
         };
-        let contents = question::Contents {
+        let contents = banner::Contents {
             title,
             answers,
             subject: &ws.relative(&save.path),
             detail: &ws.relative(result),
             detail_width_min: ws.geometry.size.width / 2,
         };
-        canvas.question(&contents);
+        canvas.banner(&contents);
         if let Canvas::Cells(grid) = canvas {
             grid.cursor = None;
         }

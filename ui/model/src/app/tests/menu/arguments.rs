@@ -34,7 +34,7 @@ impl World {
 fn with_travel_tool() -> World {
     let mut world = equipped(100);
     let rows = include_str!("../../../../../../tests/data/actions-2.toml");
-    world.record(TOOL_ACTIONS.at("t").set(rows));
+    world.describe("t", |card| card.actions = Some(rows));
     world.add_tool("t", &["Go"]);
     world
 }

@@ -2,7 +2,7 @@
 
 use apex_replica::model::keymap::{Binding, Keymap, Scope};
 use apex_replica::model::panel::Side;
-use apex_replica::model::records::{TOOL_KEYMAP, TOOL_TITLES};
+use apex_replica::model::records::TOOL_KEYMAP;
 use apex_replica::protocol::comparison::Content;
 use apex_replica::protocol::exec::{Packet, Report};
 
@@ -108,11 +108,9 @@ fn hints_take_one_row_and_the_list_has_the_rest() {
 #[test]
 fn a_side_shows_one_panel_or_group_and_names_the_others() {
     let (mut world, mut tool) = with_panel("standard");
-    world.record(
-        TOOL_TITLES
-            .at("tree")
-            .set(vec![("+A", "Pair"), ("+B", "Pair")]),
-    );
+    world.describe("tree", |card| {
+        card.titles = vec![("+A", "Pair"), ("+B", "Pair")];
+    });
     for name in ["+A", "+B"] {
         tool.show(&mut world, docking(name, Side::Left), " row\n");
     }

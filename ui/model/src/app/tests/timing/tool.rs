@@ -6,7 +6,7 @@ use apex_replica::ids::{AttachmentId, ExecId, ProposalId};
 use apex_replica::model::entry::Exec;
 use apex_replica::model::keymap::{Binding, Keymap, Scope};
 use apex_replica::model::proposal::{Atomicity, Proposal, Refusal};
-use apex_replica::model::records::{COMMAND, TOOL_COMMANDS, TOOL_KEYMAP, TOOL_KEYS};
+use apex_replica::model::records::{COMMAND, TOOL_KEYMAP};
 use apex_replica::protocol::call::{Origin, Step};
 use apex_replica::protocol::channel::{ToTool, ToUi};
 use apex_replica::protocol::overlay::{self, Item, Location, Update};
@@ -57,11 +57,9 @@ impl Tool {
         menu.readable = vec!["/t/*".into()];
         menu.bindable = vec!["*.txt".into()];
         menu.bindings = vec![binding];
-        let mut settings = vec![
-            TOOL_KEYS.at("t").set(KEYS.to_vec()),
-            TOOL_COMMANDS.at("t").set(EFFECTS),
-            TOOL_KEYMAP.at((id, "menu")).set(menu),
-        ];
+        world.describe("t", |card| card.keys = KEYS.to_vec());
+        world.declare_commands("t", EFFECTS);
+        let mut settings = vec![TOOL_KEYMAP.at((id, "menu")).set(menu)];
         settings.extend(KEYS.map(|(_, name)| COMMAND.at(name).set(("t", "helps"))));
         for setting in settings {
             world

@@ -2,7 +2,7 @@
 
 use apex_replica::model::comparison::Mode;
 use apex_replica::model::panel::{Dock, Docking, Side};
-use apex_replica::model::records::{BUNDLED_TOOL, FOLLOW_ROWS, HIGHLIGHTER};
+use apex_replica::model::records::{FOLLOW_ROWS, HIGHLIGHTER};
 use apex_replica::protocol::comparison::{Content, Show};
 
 use super::*;
@@ -151,7 +151,8 @@ fn vims_motions_win_over_the_keys_of_a_bundled_tool_only() {
         let mut rig = Rig::with_list();
         rig.world.set("keys", "vim");
         if is_bundled {
-            rig.set(BUNDLED_TOOL.at("t").set("on"));
+            rig.world
+                .describe("t", |card| card.profile.is_bundled = true);
         }
         let bindings = ["n=Go n", "b=Go b", "l=Go l", "s=Go s", "g l=Go gl"];
         rig.bind("list", Scope::Output("/t/+list".into()), &bindings);
@@ -170,7 +171,8 @@ fn only_bundled_tools_colour_history_and_none_a_private_file() {
         let mut rig = Rig::new("|b\n");
         rig.set(HIGHLIGHTER.at("t").set("on"));
         if is_bundled {
-            rig.set(BUNDLED_TOOL.at("t").set("on"));
+            rig.world
+                .describe("t", |card| card.profile.is_bundled = true);
         }
         if is_secret {
             rig.world.act(0, "key F8\ntype Private\\n");

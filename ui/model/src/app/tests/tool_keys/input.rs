@@ -2,7 +2,6 @@
 
 use apex_replica::ids::ExecId;
 use apex_replica::model::keymap::VimMode;
-use apex_replica::model::records::TOOL_COMMANDS;
 use apex_replica::protocol::call::{Destination, Reach, Reader};
 
 use super::*;
@@ -11,7 +10,7 @@ impl Rig {
     /// Makes `Go` a motion, which vim keys have on `gs`.
     fn with_motion(source: &str, has_vim_keys: bool) -> Self {
         let mut rig = Self::new(source);
-        rig.set(TOOL_COMMANDS.at("t").set("Go.effect = 'motion'"));
+        rig.world.declare_commands("t", "Go.effect = 'motion'");
         for mode in [VimMode::Normal, VimMode::Visual, VimMode::Operator] {
             rig.bind(mode.name(), Scope::Vim(mode), &["g s=Go"]);
         }
@@ -285,7 +284,8 @@ fn f9_never_allows_a_copy_and_shift_f9_gives_way_to_a_manifest() {
     rig.set(COMMAND.at("Break").set(("t", "")));
     rig.keys("Shift-F9");
     assert!(rig.message().contains("clipboard"));
-    rig.set(TOOL_KEYS.at("t").set(vec![("Shift-F9", "Go")]));
+    rig.world
+        .describe("t", |card| card.keys = vec![("Shift-F9", "Go")]);
     for key in ["F9", "Shift-F9"] {
         rig.keys(key);
         rig.finish();
@@ -339,11 +339,8 @@ fn vim_keys_follow_the_users_leader_and_mappings_and_report_clashes() {
 fn a_hidden_command_is_not_in_the_palette() {
     for is_hidden in [false, true] {
         let mut rig = Rig::new("|");
-        rig.set(
-            TOOL_COMMANDS
-                .at("t")
-                .set(&format!("Go.hidden = {is_hidden}")),
-        );
+        rig.world
+            .declare_commands("t", &format!("Go.hidden = {is_hidden}"));
         rig.keys("Alt-P Shift-G o");
         assert_eq!(rig.world.screen_has("Goes"), !is_hidden);
     }

@@ -34,20 +34,24 @@ fn typing_answers_neither_an_announced_nor_an_open_question() {
         let mut rig = asked("");
         rig.world.set("keys", keys);
         assert_eq!(rig.keys("i 1 Down Enter"), typed);
-        rig.keys("Alt-Shift-Z y 1 Space Tab Enter j Enter Down a Enter Esc");
+        rig.keys("Alt-Shift-Z");
+        rig.world.pass(400);
+        rig.keys("y 1 Space Tab Enter j Enter Down a Enter Esc");
         assert!(answers(&rig).is_empty());
-        assert_eq!(rig.keys("Alt-Shift-Z Down Down Enter"), typed);
+        rig.keys("Alt-Shift-Z");
+        rig.world.choose(2);
+        assert_eq!(rig.shown(), typed);
         assert_eq!(answers(&rig), [1]);
     }
 }
 
 #[test]
-fn a_click_opens_a_long_question_and_only_a_second_one_on_a_choice_answers() {
+fn a_click_opens_a_long_question_whose_choices_follow_all_of_its_text() {
     let mut rig = asked(&format!("{}\x1b[2Jend", "word ".repeat(1000)));
     rig.world.act(0, "b1 Run it?");
+    rig.world.pass(400);
     rig.keys("Down Enter End");
     assert!(rig.world.uis[0].app.grid().to_text().contains("^[[2Jend"));
-    rig.world.act(0, "press1 Allow");
     assert!(answers(&rig).is_empty());
     rig.world.act(0, "press1 Allow");
     assert_eq!(answers(&rig), [0]);

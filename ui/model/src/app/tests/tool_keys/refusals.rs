@@ -34,7 +34,8 @@ type Setup = fn(&mut Rig);
 impl Rig {
     fn with_files() -> Self {
         let mut rig = Self::with_command("Files");
-        rig.set(TOOL_KEYS.at("t").set(vec![("Ctrl-P", "Files")]));
+        rig.world
+            .describe("t", |card| card.keys = vec![("Ctrl-P", "Files")]);
         rig.world.set("tool.t.overlay-commands", "Files");
         rig.world.disk.insert("/t/b.txt".into(), String::new());
         rig

@@ -9,7 +9,8 @@ impl Rig {
     pub(super) fn with_command(name: &str) -> Self {
         let mut rig = Self::new("|");
         rig.set(COMMAND.at(name).set(("t", "does it")));
-        rig.set(TOOL_KEYS.at("t").set(vec![("F12", name)]));
+        rig.world
+            .describe("t", |card| card.keys = vec![("F12", name)]);
         rig
     }
 

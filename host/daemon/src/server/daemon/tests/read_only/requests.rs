@@ -51,7 +51,7 @@ fn denied_messages(editor: &Editor) -> Vec<ClientMessage> {
         M::Propose(Proposal { author: SERVER, id, atomicity: Atomicity::All, changes }),
         M::Decided { author: SERVER, id, outcome: Ok(Vec::new()) },
         M::CreateShard(Shard::Buffer(BufferId::new(999))),
-        M::DeleteShard(shard),
+        M::DeleteShard(shard, Epoch::new(1)),
         M::LeaseRequest { shards: Vec::new(), steal: true },
         M::LeaseRelease { shard, seq: Seq::new(1) },
         M::MetaRequest { request, op: MetaOp::Setting { key: "tab".into(), value: None } },

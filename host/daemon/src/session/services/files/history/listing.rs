@@ -4,8 +4,8 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use apex_replica::ids::{BufferId, GroupId, Millis};
-use apex_replica::model::comparison::Row;
 use apex_replica::model::state::State;
+use apex_replica::model::table::TableRow;
 use apex_replica::protocol::history::ChangeId;
 use apex_replica::sort::{Gather, Sort};
 use apex_replica::text::{Span, Text};
@@ -42,7 +42,7 @@ pub(in crate::session) fn rows(
     authors: &Authors,
     filter: &str,
     now: Millis,
-) -> Vec<Row> {
+) -> Vec<TableRow> {
     let Recent { changes, omission } = recent(state, authors, filter, now);
     let mut rows = Vec::new();
     for mut change in changes {
@@ -51,18 +51,13 @@ pub(in crate::session) fn rows(
             let path = name_of(state, *buffer);
             let name = path.strip_prefix(state.user_directory()).unwrap_or(path);
             let line = step.after.line_of(step.undo[0].at.q0) + 1;
-            rows.push(Row {
-                id: format!("{} {buffer}", change.id),
-                text: format!("{}  {name}:{line}", change.author_and_age),
-            });
+            let cells = [change.author_and_age.clone(), format!("{name}:{line}")];
+            rows.push(TableRow::new(format!("{} {buffer}", change.id), cells));
         }
     }
 
     let remark = omission.or_else(|| rows.is_empty().then(|| nothing(filter)));
-    rows.extend(remark.map(|text| Row {
-        id: String::new(),
-        text,
-    }));
+    rows.extend(remark.map(|text| TableRow::new(String::new(), [text])));
     rows
 }
 

@@ -5,15 +5,22 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
+use apex_commands::exec::readiness;
 use apex_replica::ids::{AttachmentId, BufferId, Millis};
-use apex_replica::model::entry::SaveCause;
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::card::Profile;
+use apex_replica::model::entry::{AttachmentKind, SaveCause};
+use apex_replica::model::records::{TOOL_PROFILE, TOOLS_UNLISTED};
+use apex_replica::model::tool::Standing;
 use apex_replica::protocol::event::{Event, Topic};
+use apex_replica::protocol::request::Save;
+use apex_replica::settings::roles::Site;
 use apex_replica::sort::Sort;
 use apex_replica::timeouts::Deadline;
 
 use super::prepared::Prepared;
 use crate::channels::reply::Reply;
-use crate::session::context::Context;
+use crate::session::context::{Context, InToolHost};
 
 /// The longest wait for all hooks together. It is shorter than an exiting UI's wait for its Puts.
 const TOTAL_MS: u64 = 1_500;
@@ -40,6 +47,8 @@ struct Held {
 pub(in crate::session) struct Hooks {
     held: BTreeMap<BufferId, Held>,
     last_id: u64,
+    /// Whether the session is stopping, so that nothing may wait any more.
+    is_expired: bool,
 }
 
 impl Hooks {
@@ -61,9 +70,47 @@ impl Hooks {
 
     /// Makes every held Put stop waiting.
     pub(in crate::session) fn expire(&mut self) {
+        self.is_expired = true;
         self.held
             .values_mut()
             .for_each(|held| held.deadline = Millis::default());
+    }
+
+    /// Returns a tool that may yet register a hook for a script's save.
+    ///
+    /// The tools of an unused project start when a script joins, which may save at once. Its file
+    /// must be formatted as if they had never stopped. A user's save is never delayed like that.
+    pub(super) fn starting_tool<'a>(
+        &self,
+        ctx: &'a Context,
+        client: &Reply,
+        save: &Save,
+    ) -> Option<&'a str> {
+        let (state, meta) = (ctx.state(), ctx.state().meta());
+        let buffer = state.buffer(save.buffer)?;
+        let requester = meta.attachments.get(&client.attachment);
+        let is_of_ui = requester.is_some_and(|requester| requester.kind == AttachmentKind::Ui);
+        let are_tools_coming = ctx.in_tool_host == InToolHost::Used && !self.is_expired;
+        if is_of_ui || !are_tools_coming || !is_hookable(save, buffer) {
+            return None;
+        }
+        if TOOLS_UNLISTED.get(meta).is_some() {
+            return Some("the tool host");
+        }
+
+        // A version that has never run may take minutes to compile, and no script relies on it yet.
+        let matters = |(tool, profile): &(&str, Profile<'_>)| {
+            let is_new = matches!(
+                profile.standing,
+                Some(Standing::Enabled { is_new: true, .. })
+            );
+            (!is_new || profile.formats_on_save)
+                && readiness::is_starting(meta, tool)
+                && Site::of_buffer(state, buffer).starts(tool)
+        };
+        let (tool, _) = TOOL_PROFILE.members(meta).find(matters)?;
+        ctx.await_tool(tool);
+        Some(tool)
     }
 
     pub(super) fn is_idle(&self) -> bool {
@@ -101,9 +148,7 @@ impl Hooks {
         }
         ready.extend(self.held.remove(&buffer).map(|held| held.save));
         let remaining = hooks(ctx);
-        let is_hooked = is_own_file
-            && save.request.cause != SaveCause::Tool
-            && !save.buffer.is_private()
+        let is_hooked = is_hookable(&save.request, &save.buffer)
             && !save.is_incomplete
             && save.check_fence(ctx).is_ok();
         if remaining.is_empty() || !is_hooked {
@@ -126,6 +171,10 @@ impl Hooks {
         let finished = self.held.extract_if(.., move |_, held| !held.wait(ctx));
         finished.map(|(_, held)| held.save)
     }
+}
+
+fn is_hookable(save: &Save, buffer: &Buffer) -> bool {
+    save.path.is_none() && save.cause != SaveCause::Tool && !buffer.is_private()
 }
 
 /// Returns the hooks in the order of their turns.

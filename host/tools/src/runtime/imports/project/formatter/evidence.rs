@@ -1,45 +1,35 @@
 //! Tests of a configuration file's contents.
 
+use std::cell::LazyCell;
 use std::path::Path;
 
 use apex_daemon::project::read_config;
+use apex_replica::settings::conventions::{ConventionTable, Field};
 use serde_json::Value;
 
-#[derive(Clone, Copy)]
-pub(super) enum Evidence {
-    Exists,
-    /// These words are in a line that is not a comment, with any spacing and quotes.
-    Words(&'static str),
-    /// It has a value at this JSON pointer.
-    Member(&'static str),
-    /// It leaves biome's formatter on for the language of this section.
-    Enabled(&'static str),
-}
-
-impl Evidence {
-    pub(super) fn is_in(self, path: &Path) -> bool {
-        if !path.is_file() {
-            return false;
-        }
-        let text = || read_config(path).ok().flatten().unwrap_or_default();
-        match self {
-            Self::Exists => true,
-            Self::Words(words) => text().lines().any(|line| mentions(line, words)),
-            Self::Member(pointer) => parse_json(&text()).pointer(pointer).is_some(),
-            Self::Enabled(section) => {
-                let json = parse_json(&text());
-                let switch = |table: &Value| table["formatter"]["enabled"].as_bool();
-                switch(&json[section]).or_else(|| switch(&json)) != Some(false)
-            }
-        }
+/// Returns whether a file exists, and passes each test that a sign has.
+pub(super) fn is_in(sign: &ConventionTable<'_>, path: &Path) -> bool {
+    if !path.is_file() {
+        return false;
     }
+
+    // Most signs need only the file's name.
+    let text = LazyCell::new(|| read_config(path).ok().flatten().unwrap_or_default());
+    let json = LazyCell::new(|| parse_json(&text));
+
+    let is_mentioned = |words: &str| text.lines().any(|line| mentions(line, words));
+    let has_words = sign.text(Field::Words).is_none() || sign.list(Field::Words).any(is_mentioned);
+    let has_member = (sign.text(Field::Member)).is_none_or(|at| json.pointer(at).is_some());
+    let switch = (sign.list(Field::Switches)).find_map(|at| json.pointer(at)?.as_bool());
+    has_words && has_member && switch != Some(false)
 }
 
+/// Returns whether a line that is not a comment has these words, with any spacing and quotes.
 fn mentions(line: &str, words: &str) -> bool {
     let line = tokens(line);
     let wanted = tokens(words);
-    !matches!(line[..], ["#", ..] | ["/", "/", ..])
-        && line.windows(wanted.len()).any(|run| run == wanted)
+    let is_comment = matches!(line[..], ["#", ..] | ["/", "/", ..]);
+    !is_comment && !wanted.is_empty() && line.windows(wanted.len()).any(|run| run == wanted)
 }
 
 /// Splits a line into names and single marks, without blanks and quotes.
