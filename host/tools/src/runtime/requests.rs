@@ -255,6 +255,13 @@ impl Requests {
         })
     }
 
+    /// Returns whether a request that has no answer yet can change what a key does. Keys may be
+    /// meant for a comparison, and a buffer's settings decide how it is edited.
+    pub(super) fn affect_keys(&self) -> bool {
+        let mut pending = self.pending.values();
+        pending.any(|request| matches!(request, Pending::Comparison(_) | Pending::Setting))
+    }
+
     pub(super) fn lease(&mut self, buffer: u64) -> Option<&mut Lease> {
         self.pending.values_mut().find_map(|pending| match pending {
             Pending::Lease(of, lease) if *of == buffer => Some(lease),

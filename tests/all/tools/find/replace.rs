@@ -2,7 +2,6 @@
 
 use std::path::PathBuf;
 
-use apex_core::model::labels;
 use apex_tests::harness::home::text;
 use apex_tests::harness::{Editor, Home, Peer};
 
@@ -91,13 +90,6 @@ fn closing_the_results_asks_only_about_edits_that_were_not_applied() {
     let mut editor = Editor::open(home, "find", &path);
     editor.command("GrepEdit old");
     editor.ui.wait_for("results  Apply");
-
-    // The tool labels the results with a message of its own, which can come just after the tag.
-    Peer::follow(&editor.home).wait(|peer| {
-        let mut buffers = peer.state().buffers().map(|(_, buffer)| buffer);
-        buffers.any(labels::are_in).then_some(())
-    });
-
     editor.ui.keys("\x1b[Fer\x1bd");
     editor.ui.wait_for("not applied");
     editor.ui.keys("\x1b[27u");

@@ -21,8 +21,8 @@ pub(super) struct Steps {
     awaited: BTreeSet<(ProposalId, AttachmentId)>,
     /// The unanswered requests that change keymaps. Later keys must find those in effect.
     pub(super) keymap_requests: BTreeSet<RequestId>,
-    /// Whether a comparison has yet to open, change or close. Later keys may be meant for it.
-    pub(super) awaits_comparison: bool,
+    /// Whether the daemon has yet to make a change for the tool that later keys depend on.
+    pub(super) awaits_change: bool,
 }
 
 impl Steps {
@@ -48,7 +48,7 @@ impl Steps {
             self.awaited.pop_first();
             channel.send_to_ui(Some(ui), &ToUi::Decided(tool, proposal));
         }
-        if has_deferred || self.awaits_comparison || !self.keymap_requests.is_empty() {
+        if has_deferred || self.awaits_change || !self.keymap_requests.is_empty() {
             return;
         }
         let after = undecided.keys().next_back().copied();

@@ -392,7 +392,7 @@ impl<'w, 'a> Worker<'w, 'a> {
             }
         }
         pending.command = served;
-        pending.steps.awaits_comparison = guest.requests.comparisons().next().is_some();
+        pending.steps.awaits_change = guest.requests.affect_keys();
         match patterns.and_then(|new| self.subscription.change(new, &self.feed.state)) {
             Some(reset) => Box::pin(self.apply(vec![reset])).await,
             None => Ok(()),
@@ -648,7 +648,7 @@ impl<'w, 'a> Worker<'w, 'a> {
             self.pending
                 .set(TOOL_TERMINALS.at(self.pending.identity.me).set(texts));
         }
-        self.pending.steps.awaits_comparison = requests.comparisons().next().is_some();
+        self.pending.steps.awaits_change = requests.affect_keys();
         match callback {
             // Otherwise a hook could propose the same fix again while its first is undecided.
             Some(callback @ Callback::BeforePut(_)) => {
