@@ -181,22 +181,22 @@ const COMMANDS: &[Command] = &[
         .help("close the other files that are saved")
         .kind(Kind::Focus),
     Command::new("Deny", permissions::deny)
-        .label("Deny a tool")
+        .label("Deny a tool's permissions")
         .help("deny the permissions that a tool requests")
         .risks(&[Risk::Permits])
         .taking("TOOL", Completion::Tools),
     Command::new("Distrust", permissions::distrust)
-        .label("Distrust this project")
+        .label("Stop trusting this project")
         .help("refuse to let tools run the project's code")
         .risks(&[Risk::Permits])
         .taking("[DIR]", Completion::Directories),
     Command::new("Dump", dump::dump)
-        .label("Save the layout")
+        .label("Save the window layout")
         .help("save the layout in acme's format (default ~/acme.dump)")
         .risks(&[Risk::Overwrites])
         .taking("[FILE]", Completion::Files),
     Command::new("Edit", edit::edit)
-        .label("Run a sam script")
+        .label("Run an edit script, as in sed")
         .help("run editing commands, such as ,s/old/new/g")
         .moving_cursor()
         .risks(&[Risk::AnyText, Risk::Program])
@@ -230,7 +230,7 @@ const COMMANDS: &[Command] = &[
     Command::new("Follow", |cx, call| {
         cx.in_ui(call.view, UiCommand::Follow(call.argument.clone()))
     })
-    .label("Follow another UI")
+    .label("Follow a collaborator")
     .help("go wherever another UI goes, until you move")
     .taking("[NAME]", Completion::None)
     .immediate()
@@ -250,7 +250,7 @@ const COMMANDS: &[Command] = &[
         .risks(&[Risk::OwnText])
         .taking("[FILE]", Completion::Files),
     Command::new("Grant", permissions::grant)
-        .label("Grant a tool its permissions")
+        .label("Grant a tool's permissions")
         .help("grant the permissions that a tool requests")
         .risks(&[Risk::Permits])
         .taking("TOOL", Completion::Tools),
@@ -268,17 +268,17 @@ const COMMANDS: &[Command] = &[
     .taking("[TOPIC]", Completion::None)
     .immediate(),
     Command::new("History", versions::history)
-        .label("Versions of a named file")
+        .label("Show another file's history")
         .help("restore earlier versions (also timeline, since WHEN, mark, forget)")
         .risks(&[Risk::AnyText])
         .kind(Kind::Focus)
         .taking("[FILE]", Completion::Files),
     Command::new("ID", settings::id)
-        .label("Print the window's ids")
+        .label("Show window and buffer ids")
         .help("print the window and buffer ids, for scripts")
         .for_tools(ToolAccess::Read),
     Command::new("Incl", settings::include)
-        .label("Include directories")
+        .label("Add an include path")
         .help("add or list directories searched for include files")
         .taking("[DIR...]", Completion::Directories),
     Command::new("Indent", settings::indent)
@@ -293,30 +293,30 @@ const COMMANDS: &[Command] = &[
         "" => cx.in_ui(call.view, UiCommand::Keys),
         topic => cx.in_ui(call.view, UiCommand::Help(topic.into())),
     })
-    .label("List all keys")
+    .label("List all keyboard shortcuts")
     .help("list all keys and commands, or explain TOPIC")
     .kind(Kind::Focus)
     .taking("[TOPIC]", Completion::None)
     .immediate(),
     Command::new("Kill", shell::kill)
-        .label("Stop a command")
+        .label("Stop a running command")
         .help("stop the named command (also Edit), or the latest one")
         .risks(&[Risk::Acts])
         .taking("[NAME]", Completion::Processes)
         .immediate()
         .kind(Kind::Interrupt),
     Command::new("Language", settings::language)
-        .label("Change the language")
+        .label("Change the file's language")
         .help("show or set the language of the buffer")
         .taking("[NAME]", Completion::None),
     Command::new("Load", dump::load)
-        .label("Load a layout")
+        .label("Load a window layout")
         .help("restore a layout saved by Dump or by acme")
         .risks(&[Risk::AnyText, Risk::Program])
         .taking("[FILE]", Completion::Files)
         .kind(Kind::Layout),
     Command::new("Local", local::local)
-        .label("Set a variable")
+        .label("Set an environment variable")
         .help("set a variable for the session's new programs")
         .risks(&[Risk::Program])
         .taking("NAME=VALUE", Completion::Shell)
@@ -397,7 +397,7 @@ const COMMANDS: &[Command] = &[
         .risks(&[Risk::OwnText, Risk::Acts])
         .for_tools(ToolAccess::ProposeAll),
     Command::new("Revert", changes::revert)
-        .label("Take back an edit")
+        .label("Revert one earlier edit")
         .help("take back one edit from Changes, keeping later ones")
         .risks(&[Risk::AnyText])
         .taking("[ID]", Completion::None),
@@ -424,7 +424,7 @@ const COMMANDS: &[Command] = &[
         .help("copy the selection to the clipboard")
         .kind(Kind::Copy),
     Command::new("Sort", windows::sort)
-        .label("Sort the windows")
+        .label("Sort the windows by name")
         .help("sort the column's windows by name")
         .for_tools(ToolAccess::ProposeAll),
     Command::new("Tab", settings::tab)
