@@ -54,6 +54,7 @@ pub use self::error::OFFLINE;
 pub use self::invocation::{Invocation, Permit};
 pub use self::job::{Job, JobResult};
 pub use self::kind::{Kind, ToolAccess};
+pub use self::location::link_at;
 pub use self::location::pasted::PastedLocation;
 pub use self::question::{Question, Step};
 pub use self::resolution::{Resolution, Saving, Sequel};

@@ -9,7 +9,9 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec;
 use alloc::vec::Vec;
+use core::ops::Range;
 
+use apex_replica::model::state::State;
 use apex_replica::settings::conventions::PositionForm;
 use apex_replica::text::{Decoder, Span, Text, encode};
 
@@ -28,6 +30,9 @@ const MATCH_DISTANCE_MAX: usize = 200;
 /// How many lines below its file header a hunk may be.
 const HUNK_DISTANCE_MAX: usize = 10_000;
 
+/// The characters after which a file name may start.
+const NAME_DELIMITERS: [char; 11] = [' ', '\t', '\r', '"', '\'', '`', '(', '[', '<', ':', '='];
+
 /// A reference to a file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Location {
@@ -41,8 +46,12 @@ impl Location {
     /// Returns the shortest name if it looks like a file name, unlike `key:1` or `//host.org:80`.
     pub(super) fn file_name(&self) -> Option<&str> {
         let name = self.names.last()?;
-        (name.contains(['.', '/']) && !name.starts_with("//")).then_some(name)
+        is_file_name(name).then_some(name)
     }
+}
+
+fn is_file_name(name: &str) -> bool {
+    name.contains(['.', '/']) && !name.starts_with("//")
 }
 
 /// A position that follows a file name.
@@ -97,9 +106,39 @@ pub(super) fn clicked(formats: &ErrorFormats, text: &Text, q: u64) -> Vec<Locati
     found
 }
 
+/// Returns the URL, or the file name with its position, that contains the character at `q`. Look
+/// anywhere in it opens it, if the file exists.
+#[must_use]
+pub fn link_at(state: &State, text: &Text, q: u64) -> Option<Span> {
+    link_span(&ErrorFormats::of(state), text, q)
+}
+
+fn link_span(formats: &ErrorFormats, text: &Text, q: u64) -> Option<Span> {
+    let around = surroundings(text, q);
+    let line = text.slice(around);
+    let click = text.slice(around.clamped(q)).len();
+
+    let mut locations = suffixes(formats, &line).filter_map(|(end, suffix)| {
+        let start = line[..end].rfind(NAME_DELIMITERS).map_or(0, |at| at + 1);
+        let name = &line[start..end];
+        let is_link = is_file_name(name) && name.contains(char::is_alphabetic);
+        is_link.then_some(start..line.len() - suffix.rest.len())
+    });
+    let has_click = |range: &Range<usize>| range.contains(&click);
+    let link = (url_range(&line, click).filter(has_click)).or_else(|| locations.find(has_click))?;
+
+    let position = |offset: usize| around.q0 + line[..offset].chars().count() as u64;
+    Some(Span::new(position(link.start), position(link.end)))
+}
+
 /// Returns the web or file URL at a position.
 pub(super) fn url_at(text: &Text, q: u64) -> Option<String> {
     let (line, click) = line_and_offset(text, q);
+    url_range(&line, click).map(|range| line[range].into())
+}
+
+/// Returns the URL that contains an offset, or ends there.
+fn url_range(line: &str, click: usize) -> Option<Range<usize>> {
     let starts = ["https://", "http://", "file://"]
         .into_iter()
         .flat_map(|scheme| line.match_indices(scheme));
@@ -107,8 +146,8 @@ pub(super) fn url_at(text: &Text, q: u64) -> Option<String> {
     let range = ranges
         .filter(|range| range.contains(&click))
         .min_by_key(|range| *range.start())?;
-    let url = &line[*range.start()..*range.end()];
-    (!url.ends_with("://")).then(|| url.into())
+    let url = *range.start()..*range.end();
+    (!line[url.clone()].ends_with("://")).then_some(url)
 }
 
 /// A URL ends before a closing bracket that it did not open, and before final punctuation.
@@ -216,7 +255,7 @@ fn number(text: &str) -> Option<(u32, &str)> {
 
 /// Returns the names that end where `before` does, longest first.
 fn names_before(before: &str, latest_start: usize) -> Vec<String> {
-    let delimiters = before.rmatch_indices(|c| " \t\r\"'`([<:=".contains(c));
+    let delimiters = before.rmatch_indices(NAME_DELIMITERS);
     let mut starts: Vec<usize> = delimiters
         .map(|(at, _)| at + 1)
         .take(START_COUNT_MAX)
@@ -334,6 +373,32 @@ mod tests {
         ] {
             assert_eq!(url_at(&source.into(), 8).as_deref(), Some(url));
             assert_eq!(url_at(&source.into(), 0), None);
+        }
+    }
+
+    #[test]
+    fn a_link_is_a_url_or_a_location_that_every_click_in_it_means() {
+        let formats = ErrorFormats::built_in();
+        for (line, expected) in [
+            ("é ./cmd/a.go:12:3: undefined: x", "./cmd/a.go:12:3"),
+            ("  File \"/p/a.py\", line 7, in f", "/p/a.py\", line 7"),
+            (
+                "see https://a.invalid:80/b.c:1, then",
+                "https://a.invalid:80/b.c:1",
+            ),
+            ("key:1 at 12:30:05 on 127.0.0.1:80", ""),
+        ] {
+            let text = Text::from(line);
+            let mut linked = String::new();
+            for q in 0..=text.len() {
+                let Some(link) = link_span(&formats, &text, q) else {
+                    continue;
+                };
+                assert_eq!(text.slice(link), expected);
+                assert!(url_at(&text, q).is_some() || !clicked(&formats, &text, q).is_empty());
+                linked.extend(text.char_at(q));
+            }
+            assert_eq!(linked, expected);
         }
     }
 

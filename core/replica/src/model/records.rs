@@ -207,6 +207,8 @@ registry! {
     SHOWN_PANES: Record<PaneWords> = "panes", Buffer, Leader, Permanent;
     /// The sizes that the user has given the panels, in the top row's buffer.
     PANEL_SIZES: Record<PanelSizes> = "panes.widths", Buffer, Leader, Permanent;
+    /// The windows of the leading UI's tabs from the left, in the top row's buffer.
+    TAB_ORDER: Record<Windows> = "panes.tabs", Buffer, Leader, Permanent;
     /// Exists if the contents must stay out of the state directory and away from tools.
     PRIVATE: Record<str> = "private", Buffer, Leader, Permanent;
     /// Makes a private buffer's chain hash unpredictable. Lease entries in the metalog carry that

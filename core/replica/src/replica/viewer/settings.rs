@@ -24,7 +24,7 @@ const SETTINGS: [&str; 16] = [
     "wrap-indent",
 ];
 
-const BUFFER_RECORDS: [&str; 13] = [
+const BUFFER_RECORDS: [&str; 14] = [
     records::ADDED_FOLDERS.key(),
     records::CONSOLE_FIELD.key(),
     records::CONSOLE_TRANSCRIPT.key(),
@@ -36,6 +36,7 @@ const BUFFER_RECORDS: [&str; 13] = [
     records::SHOWN_PANES.key(),
     records::PANEL_SIZES.key(),
     records::PROJECT_ID.key(),
+    records::TAB_ORDER.key(),
     records::USER_DIRECTORY.key(),
     records::USER_PROJECT.key(),
 ];
