@@ -39,6 +39,8 @@ pub const UNSET: &str = "unset";
 pub struct Setting {
     /// Its name.
     pub key: &'static str,
+    /// Its name on the screen.
+    pub label: &'static str,
     /// Its default in the standard preset, or a description of that.
     pub default: &'static str,
     /// The description, in Markdown.
@@ -68,9 +70,10 @@ enum Reach {
 }
 
 impl Setting {
-    const fn new(key: &'static str, default: &'static str) -> Self {
+    const fn new(key: &'static str, label: &'static str, default: &'static str) -> Self {
         Self {
             key,
+            label,
             default,
             help: "",
             acme_default: None,
@@ -82,12 +85,12 @@ impl Setting {
         }
     }
 
-    const fn of_role(role: ToolRole) -> Self {
-        Self::new(role.setting(), UNSET).per(Reach::Buffer)
+    const fn of_role(role: ToolRole, label: &'static str) -> Self {
+        Self::new(role.setting(), label, UNSET).per(Reach::Buffer)
     }
 
-    const fn of_tool((key, help): (&'static str, &'static str)) -> Self {
-        Self::new(key, UNSET).help(help)
+    const fn of_tool((key, label, help): (&'static str, &'static str, &'static str)) -> Self {
+        Self::new(key, label, UNSET).help(help)
     }
 
     const fn help(self, help: &'static str) -> Self {
@@ -173,182 +176,188 @@ impl Setting {
 
 /// Every setting, in the order in which it is listed.
 pub const SETTINGS: &[Setting] = &[
-    Setting::new("preset", "standard")
+    Setting::new("preset", "Preset", "standard")
         .help("`acme` uses acme's layout, and its Tab, Esc and search.")
         .choices(&["standard", "acme"]),
-    Setting::new(KEYS, KEYMAPS[0])
+    Setting::new(KEYS, "Keymap (vim mode)", KEYMAPS[0])
         .help("`vim` gives vim's modes, keys and command line. Each UI can choose otherwise.")
         .choices(&KEYMAPS),
-    Setting::new("layout", "panes")
+    Setting::new("layout", "Window layout", "panes")
         .help("`columns` tiles all windows, as the acme preset does by default.")
         .choices(&["panes", "columns"])
         .in_acme("columns"),
-    Setting::new(THEME, "auto")
+    Setting::new(THEME, "Colour theme", "auto")
         .help("The name of a theme, such as `dark` or `dracula`. `Theme` lists them.")
         .in_acme("acme"),
-    Setting::new("line-numbers", "on")
+    Setting::new("line-numbers", "Line numbers", "on")
         .per(Reach::Buffer)
         .help("`relative` counts from the cursor. `off` is the acme preset's default.")
         .switch()
         .choices(&["on", "relative", "off"])
         .in_acme("off"),
-    Setting::new(WRAP, "words")
+    Setting::new(WRAP, "Word wrap", "words")
         .per(Reach::Text)
         .help("`off` cuts long lines. `characters`, the acme preset's default, wraps anywhere.")
         .choices(&["words", "off", "characters"])
         .also(&["true", "false"])
         .in_acme("characters"),
-    Setting::new("wrap-indent", "on")
+    Setting::new("wrap-indent", "Indent wrapped lines", "on")
         .per(Reach::Text)
         .help("`off` does not indent wrapped rows, which is the acme preset's default.")
         .switch()
         .in_acme("off"),
-    Setting::new("whitespace", "off")
+    Setting::new("whitespace", "Show whitespace", "off")
         .per(Reach::Buffer)
         .help("`on` shows spaces and tabs, and `trailing` only those at the end of a line.")
         .switch()
         .choices(&["on", "trailing", "off"]),
-    Setting::new(RULERS, UNSET)
+    Setting::new(RULERS, "Rulers", UNSET)
         .per(Reach::Buffer)
         .help("The columns after which a ruler is shown, such as `80 100`.")
         .checked(check_rulers),
-    Setting::new("scroll-margin", "3")
+    Setting::new("scroll-margin", "Scroll margin", "3")
         .help("The rows that keys keep in view around the cursor. The acme preset has 0.")
         .checked(check_margin)
         .in_acme("0"),
-    Setting::new("indent", "on")
+    Setting::new("indent", "Auto-indent", "on")
         .per(Reach::Text)
         .help("`off` disables auto-indent, as the acme preset does by default.")
         .choices(&["on", "off"])
         .also(&["true", "false", "no"])
         .in_acme("off"),
-    Setting::new(indent::SETTING, UNSET)
+    Setting::new(indent::SETTING, "Indent size", UNSET)
         .per(Reach::Text)
         .help("`tabs` or a number of spaces, for a file that has no indentation yet.")
         .checked(check_unit),
-    Setting::new(indent::TAB_SETTING, "4")
+    Setting::new(indent::TAB_SETTING, "Tab width", "4")
         .per(Reach::Text)
         .help("The columns between tab stops, unless `.editorconfig` sets them.")
         .checked(check_tab),
-    Setting::new("continue", "on")
+    Setting::new("continue", "Continue comments and lists", "on")
         .per(Reach::Buffer)
         .help("`off` stops a new line from continuing a comment or a list.")
         .switch(),
-    Setting::new("paste.indent", "on")
+    Setting::new("paste.indent", "Indent on paste", "on")
         .per(Reach::Buffer)
         .help("`off` pastes code with the indentation that it has.")
         .switch(),
-    Setting::new("pairs", "on")
+    Setting::new("pairs", "Auto-close brackets", "on")
         .per(Reach::Buffer)
         .help("`off` stops closing brackets and quotes, as the acme preset does by default.")
         .switch()
         .in_acme("off"),
-    Setting::new("reflow.width", "80")
+    Setting::new("reflow.width", "Reflow width", "80")
         .per(Reach::Text)
         .help("The width for reflowing text, unless `.editorconfig` sets `max_line_length`.")
         .checked(check_width),
-    Setting::new("completion.auto", "on")
+    Setting::new("completion.auto", "Complete as you type", "on")
         .per(Reach::Buffer)
         .help("`off` completes only on request, as the acme preset does by default.")
         .switch()
         .in_acme("off"),
-    Setting::new("hover", "on")
+    Setting::new("hover", "Hover popups", "on")
         .per(Reach::Buffer)
         .help("`off` shows no types or errors under the mouse pointer, as the acme preset does.")
         .switch()
         .in_acme("off"),
-    Setting::new("inlay-hints", "on")
+    Setting::new("inlay-hints", "Inlay hints", "on")
         .per(Reach::Buffer)
         .help("`off` hides inferred types and parameter names, as the acme preset does.")
         .switch()
         .in_acme("off")
         .read_by_tools(),
-    Setting::new("code-lenses", "on")
+    Setting::new("code-lenses", "Code lenses", "on")
         .per(Reach::Buffer)
         .help("`off` hides the buttons of language servers and of tests, as the acme preset does.")
         .switch()
         .in_acme("off")
         .read_by_tools(),
-    Setting::new("highlight-symbol", "on")
+    Setting::new("highlight-symbol", "Highlight occurrences", "on")
         .per(Reach::Buffer)
         .help("`off` does not mark the uses of the symbol at the cursor, as in the acme preset.")
         .switch()
         .in_acme("off")
         .read_by_tools(),
-    Setting::new("clipboard.ask", "no")
+    Setting::new("clipboard.ask", "Read clipboard by OSC 52", "no")
         .help("`yes` reads the clipboard through your terminal (OSC 52).")
         .choices(&["yes", "no"])
         .also(&["false", "off"]),
-    Setting::new("vim.clipboard", "off")
+    Setting::new("vim.clipboard", "Vim: system clipboard", "off")
         .help("`on` makes vim keys yank to the system clipboard, and put from it.")
         .switch(),
-    Setting::new("vim.ignore-case", "off")
+    Setting::new("vim.ignore-case", "Vim: ignore case", "off")
         .help("`on` makes vim's searches ignore case, and `smart` unless they have a capital.")
         .switch()
         .choices(&["off", "smart", "on"]),
-    Setting::new("vim.highlight-search", "on")
+    Setting::new("vim.highlight-search", "Vim: highlight search", "on")
         .help("`off` does not highlight the matches after one of vim's searches.")
         .switch(),
-    Setting::new("vim.wrap-search", "on")
+    Setting::new("vim.wrap-search", "Vim: search wraps around", "on")
         .help("`off` stops vim's searches at the ends of the text.")
         .switch(),
-    Setting::new("browser.font", UNSET)
+    Setting::new("browser.font", "Browser: font", UNSET)
         .help("The monospaced font in a browser, or several with commas between them."),
-    Setting::new("browser.font-size", UNSET)
+    Setting::new("browser.font-size", "Browser: font size", UNSET)
         .help("The size of that font in pixels, from 6 to 72. Unset follows the browser.")
         .checked(check_font_size),
-    Setting::new("title", "on")
+    Setting::new("title", "Set the window title", "on")
         .help("`off` leaves the title of your terminal alone.")
         .switch(),
-    Setting::new("terminal.copy", UNSET)
+    Setting::new("terminal.copy", "Terminal: clipboard access", UNSET)
         .help("`yes` or `no`: may terminal programs set the clipboard? Unset asks.")
         .choices(&["yes", "no"]),
-    Setting::new("terminal.predict", "off")
+    Setting::new("terminal.predict", "Terminal: local echo", "off")
         .help("`slow-links` shows keys in a terminal before a slow echo arrives.")
         .choices(&["slow-links", "off"])
         .also(&["false", "no"]),
-    Setting::new("build.command", UNSET)
+    Setting::new("build.command", "Build command", UNSET)
         .per(Reach::Project)
         .help("Command for `Build` in a project that has not been given one."),
-    Setting::new(PER_PROJECT, "on")
+    Setting::new(PER_PROJECT, "One session per project", "on")
         .help("`off` in settings.toml keeps all projects in the session `main`.")
         .switch(),
-    Setting::new(IDLE_SECONDS, "300")
+    Setting::new(IDLE_SECONDS, "Stop idle tools after", "300")
         .help("How long a project is unused before its tools stop. With 0, they never do.")
         .checked(check_seconds),
-    Setting::new("regexp.syntax", UNSET)
+    Setting::new("regexp.syntax", "Regular expression syntax", UNSET)
         .help("`sam` limits regular expressions to the sam editor's syntax."),
-    Setting::new(PATTERNS_SETTING, UNSET)
+    Setting::new(PATTERNS_SETTING, "Private files", UNSET)
         .help("Colon-separated patterns of more files to open as private buffers."),
-    Setting::new(history::SECRET_PATTERNS, UNSET)
+    Setting::new(history::SECRET_PATTERNS, "Secret files", UNSET)
         .help("Colon-separated patterns of more secret files. `!` makes an exception."),
-    Setting::new(history::SWITCH, "on")
+    Setting::new(history::SWITCH, "Local history", "on")
         .help("`off` stores no more versions of files.")
         .switch(),
-    Setting::new(history::DAYS, "30")
+    Setting::new(history::DAYS, "History: days to keep", "30")
         .help("The days for which a version is kept.")
         .checked(history::check_days),
-    Setting::new(history::SIZE, "256MB")
+    Setting::new(history::SIZE, "History: total size", "256MB")
         .help("The size of a session's history, above which the oldest versions are removed.")
         .checked(history::check_size),
-    Setting::new(history::FILE_SIZE, "8MB")
+    Setting::new(history::FILE_SIZE, "History: largest file", "8MB")
         .help("The size of the largest file that gets versions, up to 8MB.")
         .checked(history::check_file_size),
-    Setting::new(history::EXCLUDE, UNSET)
+    Setting::new(history::EXCLUDE, "History: files to skip", UNSET)
         .help("Colon-separated patterns of files that get no versions."),
-    Setting::new(history::COMMANDS, "on")
+    Setting::new(history::COMMANDS, "History: shell commands", "on")
         .help("`off` keeps the commands of shells out of the timeline.")
         .switch(),
-    Setting::of_role(ToolRole::Files).help("The tool that finds files."),
-    Setting::of_role(ToolRole::Search).help("The tool that searches the project."),
-    Setting::of_role(ToolRole::Tree).help("The tool that shows the file tree."),
-    Setting::of_role(ToolRole::VersionControl).help("The tool for version control."),
-    Setting::of_role(ToolRole::Format).help("The tool that formats."),
-    Setting::of_role(ToolRole::Highlight).help("The tool that highlights."),
-    Setting::of_role(ToolRole::Code).help("The tool for code intelligence."),
-    Setting::of_role(ToolRole::Tests).help("The tool that runs tests."),
-    Setting::of_role(ToolRole::Debug).help("The tool that debugs."),
-    Setting::of_role(ToolRole::Agent).help("The tool that talks to a coding agent."),
+    Setting::of_role(ToolRole::Files, "Tool for opening files").help("The tool that finds files."),
+    Setting::of_role(ToolRole::Search, "Tool for searching")
+        .help("The tool that searches the project."),
+    Setting::of_role(ToolRole::Tree, "Tool for the file tree")
+        .help("The tool that shows the file tree."),
+    Setting::of_role(ToolRole::VersionControl, "Tool for version control")
+        .help("The tool for version control."),
+    Setting::of_role(ToolRole::Format, "Tool for formatting").help("The tool that formats."),
+    Setting::of_role(ToolRole::Highlight, "Tool for highlighting")
+        .help("The tool that highlights."),
+    Setting::of_role(ToolRole::Code, "Tool for code intelligence")
+        .help("The tool for code intelligence."),
+    Setting::of_role(ToolRole::Tests, "Tool for tests").help("The tool that runs tests."),
+    Setting::of_role(ToolRole::Debug, "Tool for debugging").help("The tool that debugs."),
+    Setting::of_role(ToolRole::Agent, "Tool for coding agents")
+        .help("The tool that talks to a coding agent."),
     Setting::of_tool(bundled_tools::SETTINGS[0]),
     Setting::of_tool(bundled_tools::SETTINGS[1]),
     Setting::of_tool(bundled_tools::SETTINGS[2]),

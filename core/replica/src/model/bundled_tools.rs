@@ -37,20 +37,31 @@ pub const FORMATTER: &str = "fmt";
 /// `FormatOnSave` grants it as a whole.
 pub const TIDIER: &str = "tidy";
 
-/// The keys and descriptions of the tools' settings that `apex settings` lists.
-pub const SETTINGS: [(&str, &str); 5] = [
-    ("tool.tidy.off", "Patterns of files that tidy skips."),
+/// The keys, labels and descriptions of the tools' settings that `apex settings` lists.
+pub const SETTINGS: [(&str, &str, &str); 5] = [
+    (
+        "tool.tidy.off",
+        "Tidy: files to skip",
+        "Patterns of files that tidy skips.",
+    ),
     (
         "tool.tidy.keep-blanks",
+        "Tidy: keep trailing spaces",
         "Patterns of files in which tidy keeps trailing whitespace.",
     ),
     (
         "tool.tidy.keep-eof",
+        "Tidy: no final newline",
         "Patterns of files to which tidy adds no final newline.",
     ),
-    ("tool.fmt.off", "Patterns of files that fmt skips."),
+    (
+        "tool.fmt.off",
+        "Format: files to skip",
+        "Patterns of files that fmt skips.",
+    ),
     (
         "tool.fmt.edition",
+        "Format: Rust edition",
         "Rust edition for fmt, overriding the project's.",
     ),
 ];
