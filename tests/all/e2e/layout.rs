@@ -52,20 +52,20 @@ fn paths_are_relative_to_the_repository_and_panes_survive_a_reattach() {
         })
     };
     let mut ui = start_in_src(&["a"]);
-    ui.wait_for("□ src/a");
+    ui.wait_for("▎ src/a");
     ui.wait_for("Ctrl-K menu");
     ui.keys("\x1b3");
     run(&mut ui, "New b");
-    assert_eq!(ui.wait_for("□ src/b"), (50, 1));
+    assert_eq!(ui.wait_for("▎ src/b"), (50, 1));
     run(&mut ui, "no-such-program");
     assert_eq!(ui.wait_for("not found").1, 23, "a short error is a message");
     run(&mut ui, "echo $((6*7))!");
-    ui.wait_for("□ Output");
+    ui.wait_for("▎ Output");
     ui.wait_for("│ 42!");
     ui.keys("\x11");
     ui.end();
     let ui = start_in_src(&[]);
-    for expected in ["□ src/a", "□ src/b", "│ 42!"] {
+    for expected in ["▎ src/a", "▎ src/b", "│ 42!"] {
         ui.wait_for(expected);
     }
 }
@@ -137,7 +137,7 @@ fn a_long_path_is_shortened_and_lines_wrap_at_words() {
     let mut ui = start(&home, &[&name], 80, 24);
     ui.wait_for("↪ overflowing");
     ui.keys("typed");
-    let (x, y) = ui.wait_for("■");
+    let (x, y) = ui.wait_for("• …");
     ui.keys(&format!("\x1b[<35;{};{}M", x + 3, y + 1));
     let undo = ui.wait_for("Undo Put");
     assert_eq!(undo.1, 1);

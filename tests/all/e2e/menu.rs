@@ -18,7 +18,7 @@ fn save_as_renames_the_open_file_and_overwrites_no_other() {
     ui.wait_for("exists");
     ui.keys(&format!("\x1b[27u{MENU}Fac.txt\r"));
     ui.wait_tag("c.txt");
-    ui.wait_gone("■");
+    ui.wait_gone("•");
     let read = |path| fs::read_to_string(path).unwrap();
     let files = [old, other, home.files().join("c.txt")];
     assert_eq!(files.map(read), ["one\n", "two\n", "xone\n"]);

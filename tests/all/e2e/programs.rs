@@ -185,7 +185,7 @@ fn an_editor_for_other_programs_waits_until_its_window_is_closed() {
     while fs::read(home.path().join("message")).unwrap_or_default() != b"a message" {
         patience.check(|| pty.text());
     }
-    pty.wait_gone("■");
+    pty.wait_gone("•");
     assert!(!pty.text().contains("it is written"));
     pty.keys("\x1bd");
     pty.wait_for("it is written");

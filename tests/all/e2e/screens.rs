@@ -118,8 +118,10 @@ fn inside_of_tmux_the_mouse_and_the_keys_do_what_they_do_outside() {
     wait_inside(&home, "two three");
     pty.keys("zero ");
     // A click just behind another one is something else to tmux: there is only this.
-    let (x, y) = wait_inside(&home, "■");
-    pty.keys(&format!("\x1b[<35;{};{}M", x + 3, y + 1));
+    wait_inside(&home, "•");
+    let (x, y) = wait_inside(&home, "zero one");
+    // The tag is in the row above.
+    pty.keys(&format!("\x1b[<35;{x};{y}M"));
     let (x, y) = wait_inside(&home, "Undo Put");
     pty.click(Button::B2, (x + 5, y));
     let patience = Patience::new();
@@ -141,7 +143,7 @@ fn the_tutor_begins_anew_each_time_and_its_first_steps_work() {
         pty.keys("\x0bww\x06lime\x1b[27u\x04\x04fig");
         pty.wait_for("cherry and fig");
         pty.keys("\x13");
-        pty.wait_gone("■");
+        pty.wait_gone("•");
         pty.keys("\x11");
         pty.end();
     }

@@ -61,7 +61,7 @@ fn a_shell_outlives_its_screen_and_ends_with_its_window() {
     pty.keys("sleep 1000 & echo $! >$to/pid; echo $x.1\r");
     pty.wait_for("kept.1");
     // The window stands where its shell is.
-    pty.wait_for("□ /-");
+    pty.wait_for("▎ /-");
     pty.kill();
     let sleeper = fs::read_to_string(&pid).unwrap();
     assert!(is_alive(&sleeper));

@@ -154,7 +154,7 @@ impl Program {
         let mut terminal = Terminal::spawn_for(home, command)?;
         if matches!(place, Place::Files(_)) {
             // Alt-F zooms, so the same text is visible for any count and either layout.
-            terminal.until(|screen| screen.find("□").is_some())?;
+            terminal.until(|screen| screen.find_saved_window().is_some())?;
             terminal.press(b"\x1bf")?;
         }
         let sign = match (self, place) {

@@ -27,7 +27,7 @@ const PROGRAMS: [Program; 5] = [
     Program {
         name: "apex",
         arguments: &[],
-        greeting: "□",
+        greeting: "▎",
     },
     Program {
         name: "vim",

@@ -97,7 +97,7 @@ impl Place {
         command.env("PS1", PROMPT);
         let mut terminal = Terminal::spawn_for(home, command)?;
         if self == Self::Window {
-            terminal.until(|screen| screen.find("□").is_some())?;
+            terminal.until(|screen| screen.find_saved_window().is_some())?;
             terminal.settle(keys::START)?;
             for keys in OPEN {
                 terminal.press(keys)?;

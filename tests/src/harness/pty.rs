@@ -10,7 +10,7 @@ use rustix::process::Signal;
 
 use super::barrier::Barrier;
 use super::home::{Home, PATIENCE, program};
-use super::screen::Screen;
+use super::screen::{Screen, TAG_MARKS};
 use super::signals;
 
 /// Cells across.
@@ -160,10 +160,10 @@ impl Pty {
         })
     }
 
-    /// Waits for the box of a window that has no unsaved changes.
+    /// Waits for the tag of a window that has no unsaved changes.
     #[track_caller]
     pub fn wait_for_window(&self) -> (u16, u16) {
-        self.wait_for("□")
+        self.wait("a window", Screen::find_saved_window)
     }
 
     /// Waits for the tag of a terminal, whose name starts with a dash.
@@ -174,12 +174,10 @@ impl Pty {
             name.starts_with('-') || name.contains("/-")
         };
         self.wait("a terminal", |screen| {
-            screen
-                .text()
-                .split(['□', '■'])
-                .skip(1)
-                .any(is_terminal)
-                .then_some(())
+            let text = screen.text();
+            let (_tabs, windows) = text.split_once('\n')?;
+            let mut tags = windows.split(TAG_MARKS).skip(1);
+            tags.find(|tag| is_terminal(tag)).map(drop)
         });
     }
 

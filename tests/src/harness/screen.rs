@@ -10,6 +10,11 @@ use alacritty_terminal::vte::ansi::{Color, Processor};
 
 mod svg;
 
+/// The marks that start the tag of a window without unsaved changes, in panes and in columns.
+const SAVED_MARKS: [char; 2] = ['▎', '□'];
+/// Those and the marks of unsaved changes.
+pub(super) const TAG_MARKS: [char; 4] = ['▎', '□', '•', '■'];
+
 /// The cells of a terminal, and what it was told.
 pub struct Screen {
     term: Term<VoidListener>,
@@ -95,7 +100,7 @@ impl Screen {
                 row[..*at]
                     .rsplit('│')
                     .next()
-                    .is_some_and(|it| it.contains(['□', '■']))
+                    .is_some_and(|it| it.contains(TAG_MARKS))
             });
             let x = self
                 .chars(y)
@@ -103,9 +108,17 @@ impl Screen {
                 .0;
             Some((u16::try_from(x).ok()?, u16::try_from(y).ok()?))
         };
-        // The commands show that a tag has wrapped below its box.
+        // The commands show that a tag has wrapped below its box. The top row has the tabs, which
+        // also mark unsaved changes.
         (self.find(&format!("{name} Del")))
-            .or_else(|| (0..self.term.screen_lines()).find_map(beside_box))
+            .or_else(|| (1..self.term.screen_lines()).find_map(beside_box))
+    }
+
+    /// Returns the start of the tag of a window that has no unsaved changes.
+    #[must_use]
+    pub fn find_saved_window(&self) -> Option<(u16, u16)> {
+        let mut marks = SAVED_MARKS.iter();
+        marks.find_map(|mark| self.find(&mark.to_string()))
     }
 
     /// Returns the foreground colour of the first cell of a text.

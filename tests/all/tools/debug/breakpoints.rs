@@ -26,7 +26,7 @@ fn a_click_survives_edits_undo_a_reload_a_rename_and_a_restart() {
     project.see_sign('◆', "b = 2");
     project.editor.command("Edit f b.py");
     project.editor.path.set_file_name("b.py");
-    project.see("■ b.py");
+    project.see("• b.py");
     project.keys_at(1, &["\r", PUT, BREAK]);
     project.see_sign('◆', "x = 0");
     project.editor.kill_daemon();
@@ -95,7 +95,7 @@ fn a_rename_on_the_way_to_the_cursor_keeps_that_stop_and_the_breakpoints() {
     let mut project = on_the_way_to_the_cursor();
     project.editor.command("Edit f b.py");
     project.editor.path.set_file_name("b.py");
-    project.see("■ b.py");
+    project.see("• b.py");
     project.keys_at(6, &[BREAK]);
     project.see_sign('◆', "d = 4");
     fs::write(project.editor.home.files().join("go"), "").unwrap();

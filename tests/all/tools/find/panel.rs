@@ -64,7 +64,7 @@ fn clicks_through_the_results_leave_one_tab() {
     let mut editor = project();
     editor.command("GrepList needle");
 
-    for (row, shown) in [("needle one", "first"), ("needles three", "□ lib/b.txt")] {
+    for (row, shown) in [("needle one", "first"), ("needles three", "▎ lib/b.txt")] {
         let place = editor.ui.wait_for(row);
         editor.ui.click(Button::B1, place);
         editor.ui.wait_for(shown);

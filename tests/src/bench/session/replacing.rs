@@ -13,7 +13,7 @@ const NEW_NAME: &str = "name_after_the_bench";
 const REPLACE_IN_PROJECT: &str = "\x0bR";
 const APPLY: &str = "a";
 const SAVE_ALL: &str = "\x0bFA";
-const UNSAVED_WINDOW: &str = "■";
+const UNSAVED_WINDOW: &str = "•";
 
 /// Needs the cursor in a file and everything committed, and leaves all the changed files open.
 pub(super) fn measure(

@@ -11,6 +11,8 @@ use crate::theme::{Role, Surface};
 
 /// The cells kept at each end for the number of tabs that do not fit.
 const COUNT_WIDTH: usize = 4;
+/// The mark of unsaved changes, in a tab and in a title.
+pub(crate) const UNSAVED: &str = "•";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Part {

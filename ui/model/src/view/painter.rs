@@ -17,6 +17,9 @@ use super::{file_row, floating, indicators, overlays, panels};
 use crate::layout::{ColumnArea, Rect, WindowArea};
 use crate::theme::{Role, Surface};
 
+/// Starts the title of a pane, and so divides it from the title on its left.
+const PANE_EDGE: &str = "▎";
+
 pub(super) struct Painter<'a> {
     pub(super) grid: Grid,
     pub(super) scene: &'a Scene<'a>,
@@ -96,14 +99,16 @@ impl Painter<'_> {
         } else {
             Surface::Tag
         });
-        let (handle, surface) = if buffer.is_some_and(is_dirty) {
-            ("■", Surface::HandleModified)
-        } else {
-            ("□", Surface::Handle)
+        let is_unsaved = buffer.is_some_and(is_dirty);
+        let (handle, handle_role) = match (self.extras.options.has_status_row, is_unsaved) {
+            (true, true) => (file_row::UNSAVED, role),
+            (true, false) => (PANE_EDGE, role),
+            (false, true) => ("■", Role::plain(Surface::HandleModified)),
+            (false, false) => ("□", Role::plain(Surface::Handle)),
         };
         self.grid.fill(window.tag.first_column(), role);
         self.grid
-            .words(window.tag.first_column(), handle, Role::plain(surface));
+            .words(window.tag.first_column(), handle, handle_role);
         if let Some(status) = panels::console_status(scene, self.extras, window.id) {
             let row = window.tag.after_first_column();
             self.grid.fill(row, role);

@@ -11,7 +11,6 @@ use apex_replica::settings::roles;
 use apex_replica::sort::Sort;
 
 use super::buttons::Offers;
-use crate::app::screen::file_row::UNSAVED;
 use crate::app::screen::hotspots::{self, Hotspot};
 use crate::app::screen::sheet::Sheet;
 use crate::app::table::Row;
@@ -27,7 +26,7 @@ use crate::input::Action;
 use crate::input::control::{Command, Control};
 use crate::layout::wrap::spelled;
 use crate::theme::{Role, Surface};
-use crate::view::file_row::{self, Segment};
+use crate::view::file_row::{self, Segment, UNSAVED};
 use crate::view::{Frame, Status};
 
 /// The message of the status bar.

@@ -11,7 +11,7 @@ use crate::app::workspace::geometry::catalog::{Tab, last_component};
 use crate::app::workspace::geometry::names;
 use crate::app::workspace::geometry::names::session_title;
 use crate::app::workspace::kind::WindowKind;
-use crate::view::file_row::{Part, Segment, fit, shortened};
+use crate::view::file_row::{Part, Segment, UNSAVED, fit, shortened};
 use crate::view::{self, Status};
 
 const LABEL_WIDTH_MAX: usize = 28;
@@ -19,7 +19,6 @@ const PROJECT_WIDTH_MAX: usize = 20;
 const SERVER_WIDTH_MAX: usize = 24;
 /// The room for tabs in a page, where they scroll.
 const SCROLLED_WIDTH: usize = 400;
-pub(crate) const UNSAVED: &str = "•";
 
 /// Returns the row, unless a tag takes its place. Only the files that fit are looked at.
 pub(crate) fn segments(ws: &Workspace, status: &Status) -> Option<Vec<Segment>> {

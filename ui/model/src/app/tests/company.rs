@@ -196,8 +196,8 @@ fn each_ui_has_its_own_project() {
     for (ui, directory) in [(0, "/t/"), (1, "/u/sub/"), (0, "/t/")] {
         take_turn(&mut world, ui, "key Right");
         assert_eq!(world.authority.node().state().user_directory(), directory);
-        assert!(screen(&world, 0)[1].starts_with("□ f"));
-        assert!(screen(&world, 1)[1].starts_with("□ /t/f"));
+        assert!(screen(&world, 0)[1].starts_with("▎ f"));
+        assert!(screen(&world, 1)[1].starts_with("▎ /t/f"));
         assert!(screen(&world, 1)[0].starts_with(" u "));
     }
 }

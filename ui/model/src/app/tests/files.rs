@@ -11,7 +11,7 @@ fn put_writes_the_file_and_cleans_the_window() {
     world.act(0, "type hello\nkey Ctrl-S");
     assert_eq!(world.disk["/t/f"], "hello");
     assert!(!world.tag(window).contains("Put"), "{}", world.tag(window));
-    assert!(world.uis[0].app.grid().to_text().contains('□'));
+    assert!(world.uis[0].app.grid().to_text().contains('▎'));
     world.check_hashes();
 }
 

@@ -129,7 +129,7 @@ fn a_panel_is_a_sidebar_without_a_tab() {
     let (mut world, _) = with_tree(80, 7, &TREE.replace("lib.rs", &"x".repeat(40)));
     let expected = [
         " t  a.rs",
-        "□ Tree                    □ a.rs",
+        "▎ Tree                    ▎ a.rs",
         "█ ▾ src                   │   1 A.RS",
         "█   ▸ deep                │   2",
         "█     xxxxxxxxxxxxxxxxxxx›│",

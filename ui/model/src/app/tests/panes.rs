@@ -58,7 +58,7 @@ fn a_file_replaces_the_visible_one_and_the_row_lists_them() {
     world.act(0, "type x\nkey Alt-Shift-L");
     let expected = [
         " t  a.rs  b.rs•",
-        "□ a.rs",
+        "▎ a.rs",
         "│   1 A.RS",
         "│   2",
         "│",
@@ -66,7 +66,7 @@ fn a_file_replaces_the_visible_one_and_the_row_lists_them() {
     ];
     assert_eq!(screen(&world, 0), expected);
     world.act(0, "b1 b.rs•");
-    assert!(screen(&world, 0)[1].starts_with("■ src/b.rs"));
+    assert!(screen(&world, 0)[1].starts_with("• src/b.rs"));
     world.act(0, "press2 a.rs");
     assert_eq!(screen(&world, 0)[0], " t  b.rs•");
     world.check_hashes();
@@ -409,7 +409,7 @@ fn output_is_named_in_the_panel_and_not_among_the_files() {
     print(&mut world, "/t/+Build", "done\n");
     print(&mut world, "/t/+Grep", "found\n");
     assert_eq!(screen(&world, 0)[0], " t  a");
-    assert_eq!(screen(&world, 0)[21], "□ Build  Grep");
+    assert_eq!(screen(&world, 0)[21], "▎ Build  Grep");
     world.act(0, "key Esc");
     assert_eq!(screen(&world, 0)[0], " t  a");
 }
@@ -419,14 +419,14 @@ fn the_tag_of_output_shows_only_del_until_it_is_edited() {
     let mut world = project(80, 25, &["a"]);
     print(&mut world, "/t/+Büild", "done\n");
     let window = world.uis[0].app.ws.geometry.panes.shown.panel.unwrap();
-    assert_eq!(screen(&world, 0)[21], "□ Büild");
+    assert_eq!(screen(&world, 0)[21], "▎ Büild");
     world.point_at_tag_with(0, "Büild  Del");
-    assert_eq!(screen(&world, 0)[21], "□ Büild  Del");
+    assert_eq!(screen(&world, 0)[21], "▎ Büild  Del");
     assert_eq!(world.tag(window), "/t/+Büild Del Snarf | Look ");
     world.act(0, "b1 done\nkey Alt-T");
-    assert_eq!(screen(&world, 0)[21], "□ +Büild Del Snarf | Look");
+    assert_eq!(screen(&world, 0)[21], "▎ +Büild Del Snarf | Look");
     world.act(0, "type make\nb1 done");
-    assert_eq!(screen(&world, 0)[21], "□ Büild  Del | Look make");
+    assert_eq!(screen(&world, 0)[21], "▎ Büild  Del | Look make");
 }
 
 #[test]
@@ -443,9 +443,9 @@ fn a_put_that_a_tool_repeats_is_shown_once() {
         world.tag(window),
         "/t/a Del Snarf Undo Put gone Put | Look "
     );
-    assert_eq!(screen(&world, 0)[1], "■ a gone");
+    assert_eq!(screen(&world, 0)[1], "• a gone");
     world.point_at_tag_with(0, "Put");
-    assert!(screen(&world, 0)[1].starts_with("■ a Del Snarf Undo gone Put | Look"));
+    assert!(screen(&world, 0)[1].starts_with("• a Del Snarf Undo gone Put | Look"));
     world.act(0, "b2 Put");
     assert_eq!(world.disk["/t/a"], "xA\n");
 }
@@ -457,11 +457,11 @@ fn tags_are_repainted_when_the_project_becomes_known() {
         let text = world.uis[0].app.frame().to_text();
         text.lines().nth(1).unwrap().to_owned()
     };
-    assert!(tag(&mut world).starts_with("□ src/a"));
+    assert!(tag(&mut world).starts_with("▎ src/a"));
     let record = &apex_replica::model::records::USER_PROJECT;
     world.uis[0]
         .app
         .ws
         .store_in_top_row(record, Some("/t/src/"));
-    assert!(tag(&mut world).starts_with("□ a"));
+    assert!(tag(&mut world).starts_with("▎ a"));
 }

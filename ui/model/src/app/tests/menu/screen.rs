@@ -46,7 +46,7 @@ fn no_kind_of_window_shows_an_internal_name_or_a_cut_hint() {
     type Open = fn(&mut World, &mut Tool);
     let kinds: [(&str, Open); 9] = [
         ("Tree", |_, _| {}),
-        ("□ a.rs", |world, _| world.keys("Esc")),
+        ("▎ a.rs", |world, _| world.keys("Esc")),
         ("Test results", |world, tool| {
             tool.show(world, docking("/t/+TestResults", Side::Bottom), " one\n");
         }),
@@ -115,7 +115,7 @@ fn a_side_shows_one_panel_or_group_and_names_the_others() {
         tool.show(&mut world, docking(name, Side::Left), " row\n");
     }
     assert_eq!(visible(&world, 0), "a.rs 54x22, +A 26x11, *+B 26x11");
-    assert!(screen(&world, 0)[1].starts_with("□ Tree  Pair "));
+    assert!(screen(&world, 0)[1].starts_with("▎ Tree  Pair "));
     world.keys("Tab");
     assert_eq!(visible(&world, 0), "a.rs 54x22, *+tree 26x22");
     world.act(0, "b1 Pair");
@@ -126,7 +126,7 @@ fn a_side_shows_one_panel_or_group_and_names_the_others() {
     assert_eq!(world.status(0), "there is new text in the tab Output");
     world.keys("Esc");
     print(&mut world, "/t/sub/+Errors");
-    assert!(world.screen_has("□ C  Output\n") && !visible(&world, 0).contains("+C"));
+    assert!(world.screen_has("▎ C  Output\n") && !visible(&world, 0).contains("+C"));
     world.keys("Esc");
     assert!(visible(&world, 0).contains("+C"));
 }
