@@ -23,6 +23,8 @@ pub const VIM_KEYS: &str = "vim";
 pub const KEYMAPS: [&str; 2] = ["standard", VIM_KEYS];
 /// The key of the setting that says how long lines are shown.
 pub const WRAP: &str = "wrap";
+/// The value of [`WRAP`] that wraps prose at words, and cuts the long lines of code.
+pub const WRAP_PROSE: &str = "prose";
 /// The key of the setting that lists the columns of rulers.
 pub const RULERS: &str = "rulers";
 /// The most rulers that are shown.
@@ -195,10 +197,10 @@ pub const SETTINGS: &[Setting] = &[
         .switch()
         .choices(&["on", "relative", "off"])
         .in_acme("off"),
-    Setting::new(WRAP, "Word wrap", "words")
+    Setting::new(WRAP, "Word wrap", WRAP_PROSE)
         .per(Reach::Text)
-        .help("`off` cuts long lines. `characters`, the acme preset's default, wraps anywhere.")
-        .choices(&["words", "off", "characters"])
+        .help("`words` wraps code too, `off` nothing, and `characters` anywhere, as in acme.")
+        .choices(&[WRAP_PROSE, "words", "off", "characters"])
         .also(&["true", "false"])
         .in_acme("characters"),
     Setting::new("wrap-indent", "Indent wrapped lines", "on")
@@ -260,11 +262,10 @@ pub const SETTINGS: &[Setting] = &[
         .help("`off` shows no types or errors under the mouse pointer, as the acme preset does.")
         .switch()
         .in_acme("off"),
-    Setting::new("inlay-hints", "Inlay hints", "on")
+    Setting::new("inlay-hints", "Inlay hints", "off")
         .per(Reach::Buffer)
-        .help("`off` hides inferred types and parameter names, as the acme preset does.")
+        .help("`on` shows inferred types and parameter names in code.")
         .switch()
-        .in_acme("off")
         .read_by_tools(),
     Setting::new("code-lenses", "Code lenses", "on")
         .per(Reach::Buffer)

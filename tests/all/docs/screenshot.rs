@@ -55,8 +55,8 @@ fn the_screenshot_is_current() {
         &home,
         &(servers::config() + "completion.termSearch.enable = false"),
     );
-    // These arrive at their own pace, and the hints depend on the installed standard library.
-    let settings = "inlay-hints = 'off'\nhighlight-symbol = 'off'\n";
+    // These arrive at their own pace.
+    let settings = "highlight-symbol = 'off'\n";
     fs::write(home.path().join("config/apex/settings.toml"), settings).unwrap();
     home.ok(&["trust", PROJECT]);
     home.add_tool("syntax");

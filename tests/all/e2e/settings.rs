@@ -32,7 +32,7 @@ fn settings_are_listed_and_misspelled_keys_get_a_warning() {
     );
     let warning = home.run(&["set", "wrap", "never"]).stderr;
     assert!(
-        warning.contains("use words or off or characters"),
+        warning.contains("use prose or words or off or characters"),
         "{warning}"
     );
     for record in ["command.Foo", "trust.question.0.lsp"] {

@@ -141,7 +141,7 @@ impl Stamp {
 pub fn switch(call: &Call, switches: &mut Switchboard) -> Result {
     let here = call.body().ok().map(|body| switches.of(body.id).has_hints);
     let is_on = match call.arguments() {
-        "" => !here.or(switches.shows_hints).unwrap_or(true),
+        "" => !here.or(switches.shows_hints).unwrap_or(false),
         "on" => true,
         "off" => false,
         _ => return Err(Error::failed("usage: InlayHints [on|off]")),

@@ -28,6 +28,8 @@ fn hints_follow_the_viewport_edits_refreshes_and_switches() {
     on(&home, HINTS, &json!({"result": hints}));
     let file = path(&home, "a.x");
     let mut editor = Editor::open(home, "lsp", &file);
+    editor.ui.wait_for("ne two");
+    editor.home.ok(&["set", "inlay-hints", "on"]);
     editor.ui.wait_for("ne:A b=two");
     assert!(!received(&editor.home).contains(r#""line":1000"#));
 

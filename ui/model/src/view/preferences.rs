@@ -1,15 +1,18 @@
 //! The settings that say how text is shown.
 
-use apex_config::settings::{self, RULER_COUNT_MAX, RULERS, SETTINGS, WRAP, truth};
+use apex_config::settings::{self, RULER_COUNT_MAX, RULERS, SETTINGS, WRAP, WRAP_PROSE, truth};
 use apex_replica::model::preset;
 use apex_replica::model::state::State;
 use apex_replica::settings::BufferSettings;
+use apex_replica::settings::language::Property;
 
 use crate::layout::wrap::Wrap;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Preferences {
     pub(crate) wrap: Wrap,
+    /// Whether that is only for prose.
+    pub(crate) cuts_code: bool,
     /// Whether the further rows of a wrapped line start at its indentation.
     pub(crate) keeps_indent: bool,
     pub(crate) numbers: Numbers,
@@ -60,6 +63,7 @@ impl Preferences {
                 other if truth(other) == Some(false) => Wrap::Off,
                 _ => Wrap::Words,
             },
+            cuts_code: value(WRAP) == WRAP_PROSE,
             keeps_indent: truth(value("wrap-indent")) != Some(false),
             numbers: match value("line-numbers") {
                 "relative" => Numbers::Relative,
@@ -75,4 +79,10 @@ impl Preferences {
             scroll_margin: margins.iter().find_map(|it| it.parse().ok()).unwrap_or(0),
         }
     }
+}
+
+/// Returns whether a text is code, whose shape wrapping would destroy. HTML and its like count too.
+pub(crate) fn is_code(settings: &BufferSettings<'_>) -> bool {
+    settings.language().is_some()
+        && (!settings.has(Property::Prose) || settings.has(Property::Tags))
 }

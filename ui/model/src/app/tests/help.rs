@@ -142,9 +142,9 @@ fn the_palette_shows_toggles_and_asks_for_settings() {
         assert_eq!(world.setting("pairs"), Some(value));
     }
     world.act(0, "key Alt-P\ntype settings wrap");
-    assert!(world.screen_has("Settings: wrap") && world.screen_has("words"));
+    assert!(world.screen_has("Settings: wrap") && world.screen_has("prose"));
     world.act(0, "key Enter");
-    assert_eq!(world.setting("wrap"), Some("off"));
+    assert_eq!(world.setting("wrap"), Some("words"));
     for (typed, value) in [("72", Some("72")), ("x", Some("72")), ("", None)] {
         world.act(0, "key Alt-P\ntype reflow.width\\n\nkey Ctrl-U");
         world.act(0, &format!("type {typed}\\n"));

@@ -246,8 +246,28 @@ fn toggling_wrap_keeps_the_cursor_in_view() {
     assert_eq!(reader.app().ws.session.setting("wrap"), Some("off"));
     assert_eq!(reader.rows(2), ["‹56789", ""]);
     reader.world.keys("Alt-H z");
-    assert_eq!(reader.app().ws.session.setting("wrap"), Some("words"));
+    assert_eq!(reader.app().ws.session.setting("wrap"), Some("prose"));
     assert_eq!(reader.cursor().map(|(x, _)| x), Some(0));
+}
+
+#[test]
+fn prose_wraps_and_code_does_only_when_asked() {
+    for (name, is_prose) in [
+        ("a.md", true),
+        ("a.txt", true),
+        ("COMMIT_EDITMSG", true),
+        ("a.go", false),
+        ("a.html", false),
+    ] {
+        let mut world = World::new(60, 12);
+        world.open(&format!("/t/{name}"), &format!("|{}", "word ".repeat(20)));
+        for wraps in [is_prose, !is_prose, is_prose] {
+            assert_eq!(world.screen_has("↪"), wraps, "{name}");
+            world.keys("Alt-H z");
+        }
+        world.keys("Alt-H z");
+        assert_eq!(world.setting("wrap"), Some("prose"), "{name}");
+    }
 }
 
 #[test]

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use apex_config::settings::SETTINGS;
+use apex_config::settings::{SETTINGS, WRAP, WRAP_PROSE};
 use apex_editing::vi::lines;
 use apex_replica::model::records::{ENCODING, EOL};
 use apex_replica::model::switch::truth;
@@ -15,6 +15,7 @@ use super::call::{Call, apex, ex, play, print};
 use crate::app::failure::{Failure, Result};
 use crate::app::settings;
 use crate::app::vim::scene::{Next, Scene};
+use crate::view::is_code;
 
 /// vim's switches: their names, apex's setting, the values that count as on, and the one for off.
 /// Switching on sets the first of those values.
@@ -188,9 +189,13 @@ fn switch(scene: &mut Scene<'_>, word: &str) -> Result<Next> {
 
 fn value_of<'a>(scene: &Scene<'_>, own: &BufferSettings<'a>, key: &str) -> &'a str {
     let setting = SETTINGS.iter().find(|it| it.key == key);
-    own.get(key)
-        .or(setting.map(|it| it.default_in(scene.ws.session.is_acme())))
-        .unwrap_or_default()
+    let default = setting.map(|it| it.default_in(scene.ws.session.is_acme()));
+    match own.get(key).or(default).unwrap_or_default() {
+        // vim's options describe the current window.
+        WRAP_PROSE if key == WRAP && is_code(own) => "off",
+        WRAP_PROSE if key == WRAP => "words",
+        value => value,
+    }
 }
 
 /// Returns the value of an option that is not a switch.

@@ -1,6 +1,6 @@
 //! Horizontal scrolling of views whose lines are not wrapped.
 
-use apex_config::settings::WRAP;
+use apex_config::settings::{WRAP, WRAP_PROSE};
 use apex_replica::ids::ViewId;
 use apex_replica::model::records::Setting;
 use apex_replica::settings::BufferSettings;
@@ -10,6 +10,7 @@ use crate::app::failure::Result;
 use crate::app::settings;
 use crate::app::workspace::Workspace;
 use crate::layout::wrap::{Flow, Glyph, Wrap, virtual_glyphs};
+use crate::view::is_code;
 
 /// The columns that stay in view beside the cursor, so that it is never on the mark of a cut.
 const MARGIN: u16 = 5;
@@ -19,18 +20,22 @@ pub(crate) fn is_possible(ws: &Workspace, view: ViewId) -> bool {
     cut_flow(ws, view).is_some()
 }
 
-/// Turns wrapping off, or back to the preset's default. A file whose language or project has its
-/// own setting changes alone.
+/// Turns wrapping on or off, and chooses the preset's default if that does so for the focused text.
+/// A file whose language or project has its own setting changes alone.
 pub(crate) fn toggle(ws: &mut Workspace) -> Result {
     let view = ws.focused_body().unwrap_or(ws.command_view());
-    let value = match wrap(ws, view) {
-        Wrap::Off if ws.session.is_acme() => "characters",
-        Wrap::Off => "words",
-        Wrap::Words | Wrap::Characters => "off",
-    };
     let settings = ws
         .buffer(view)
         .map(|it| BufferSettings::new(ws.state(), it));
+    let (is_acme, is_code) = (ws.session.is_acme(), settings.as_ref().is_some_and(is_code));
+    let value = match wrap(ws, view) {
+        Wrap::Off if is_acme => "characters",
+        Wrap::Off if is_code => "words",
+        Wrap::Off => WRAP_PROSE,
+        Wrap::Words | Wrap::Characters if is_code && !is_acme => WRAP_PROSE,
+        Wrap::Words | Wrap::Characters => "off",
+    };
+
     if settings.is_some_and(|it| it.has_overrides() && it.specific(WRAP).is_some()) {
         ws.require_lead_with(ws.state().buffer_of(view))?;
         ws.store(view, Setting::new(WRAP, Some(value.into())));
