@@ -15,6 +15,8 @@ use crate::text::hunks::Ranges;
 /// The most text of one virtual line, and of all those in a layer, in bytes.
 const LINE_LEN_MAX: usize = 1024;
 const TEXT_LEN_MAX: usize = 512 << 10;
+/// apex hides the diagnostics of a file while a layer has this style.
+const CONFLICT_STYLE: &str = "diff.delta.conflict";
 /// The most items that one conflict needs.
 const CONFLICT_ITEM_COUNT: usize = 7;
 
@@ -86,7 +88,7 @@ pub fn conflicts(conflicts: &[Conflict]) -> Layer {
         layer.rows(between(start.q0, ours.q1), "diff.plus");
         layer.rows(between(theirs.q0, end.q1), "info");
         layer.style(start, "diff.plus");
-        layer.style(between(ours.q1, separator.q1), "comment");
+        layer.style(between(ours.q1, separator.q1), CONFLICT_STYLE);
         layer.style(end, "info");
         layer.end_of_line(start, "ui.virtual", "ours".into());
         layer.end_of_line(end, "ui.virtual", "theirs".into());

@@ -70,11 +70,11 @@ fn folds_and_hints_reach_the_screen_and_a_closed_fold_outlives_its_tool() {
     workspace.ok("Edit 0");
     workspace.check(&[("decorate,blocks", "ok")]);
     let ui = workspace.ui.as_mut().unwrap();
-    ui.wait_for("▸4 b: hint {  … 2 lines");
+    ui.wait_for("▸  4 b: hint {  … 2 lines");
     ui.keys("\x1bH");
     ui.wait_for("2 first");
     workspace.home.ok(&["tool", "revoke", "caller"]);
-    ui.wait_for("▸4 b {  … 2 lines");
+    ui.wait_for("▸  4 b {  … 2 lines");
     ui.keys("\x1bhfu");
     ui.wait_for("5 second");
 }

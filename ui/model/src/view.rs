@@ -12,6 +12,7 @@ use crate::layout::{ColumnSpec, FULL_WEIGHT, Screen, Size, WindowSpec, arrange};
 pub(crate) mod changes;
 mod covers;
 pub(crate) mod cursors;
+pub(crate) mod diagnostics;
 mod expected;
 pub(crate) mod file_row;
 pub(crate) mod floating;
@@ -45,6 +46,7 @@ pub(crate) use margins::sign;
 use metrics::Options;
 pub use metrics::shape;
 pub(crate) use panes::{below_top_row, lay_out_panes, pane_areas};
+pub(crate) use preferences::is_code;
 pub(crate) use project::{project, relative};
 #[cfg(test)]
 pub(crate) use scene::is_dirty;

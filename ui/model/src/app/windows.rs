@@ -218,13 +218,18 @@ pub(super) fn move_focused(ws: &mut Workspace, direction: Direction) -> Result {
     }
 }
 
-/// Notes where the pointer rests, because a tag shows its commands under it.
+/// Notes where the pointer rests. Under it, a tag shows its commands, and a gutter its folds.
 pub(crate) fn point_at(ws: &mut Workspace, x: u16, y: u16) {
-    let visible = &ws.geometry.visible;
-    let pointed = visible.windows().find(|window| window.tag.contains(x, y));
-    let tag = pointed.map(|window| ViewId::Tag(window.id));
+    let pointed = ws.geometry.visible.windows().find_map(|window| {
+        if window.tag.contains(x, y) {
+            return Some(ViewId::Tag(window.id));
+        }
+        let body = ViewId::Body(window.id);
+        let is_in_gutter = window.body.contains(x, y) && x < ws.geometry.text_area(body)?.x;
+        is_in_gutter.then_some(body)
+    });
 
-    if std::mem::replace(&mut ws.pointed_tag, tag) != tag {
+    if std::mem::replace(&mut ws.pointed_tag, pointed) != pointed {
         ws.arrange();
     }
 }

@@ -169,8 +169,3 @@ impl Closed {
         }
     }
 }
-
-/// Returns how many cells before the text the mark of a fold is: left of the longest line number.
-pub(crate) fn mark_offset(text: &Text) -> u16 {
-    u16::try_from((text.line_of(text.len()) + 1).ilog10() + 3).unwrap_or(u16::MAX)
-}

@@ -9,7 +9,7 @@ use unicode_width::UnicodeWidthStr as _;
 
 use super::grid::Grid;
 use super::scene::{Extras, Modal, Scene, view_of};
-use super::{margins, metrics};
+use super::{diagnostics, margins, metrics};
 use crate::layout::{ColumnArea, Rect};
 use crate::theme::{Role, Surface};
 
@@ -65,7 +65,7 @@ pub(super) fn window(
     for severity in [Severity::Error, Severity::Warning] {
         let count = extras
             .decorations
-            .map_or(0, |store| store.count(id, severity));
+            .map_or(0, |store| diagnostics::count(store, id, severity));
         if count > 0 {
             let role = grid
                 .looks

@@ -8,9 +8,9 @@ use apex_replica::text::{Span, Text};
 use unicode_width::UnicodeWidthChar as _;
 
 use super::glyphs;
-use super::grid::Grid;
+use super::grid::{Content, Grid};
 use crate::layout::Rect;
-use crate::layout::folds::{line_at, line_count, mark_offset, placeholder, range_from};
+use crate::layout::folds::{line_at, line_count, placeholder, range_from};
 use crate::layout::wrap::{Decor, DecoratedRow, Virtual};
 use crate::theme::Role;
 
@@ -45,7 +45,8 @@ pub(super) struct Line {
 #[derive(Clone, Copy)]
 struct Styled<'a> {
     content: Virtual<'a>,
-    severity: Option<Severity>,
+    /// The index of its layer. Diagnostics have none, because those of all tools share one sign.
+    layer: Option<usize>,
 }
 
 /// Adds a painted row to the last line, or starts a new one with it.
@@ -123,80 +124,174 @@ pub(super) fn numbers(
     }
 }
 
-/// Marks the headers of folds in the gutter. A sign may cover the mark.
-pub(super) fn fold_marks(
-    grid: &mut Grid,
-    gutter: Rect,
-    lines: &[Line],
-    text: &Text,
-    decor: Decor<'_>,
-) {
-    let layers = decor.fold_layers();
-    if layers.is_empty() && decor.hidden.is_empty() {
-        return;
+/// The open folds whose headers get a mark. A closed fold always has one.
+#[derive(Clone, Copy)]
+pub(super) enum OpenMarks {
+    None,
+    /// That of the line with this position, unless the line has signs.
+    At(u64),
+    All,
+}
+
+/// What the margins of some lines show.
+pub(super) struct Margins<'a> {
+    pub(super) gutter: Rect,
+    pub(super) text: &'a Text,
+    pub(super) decor: Decor<'a>,
+    pub(super) layers: &'a [&'a Layer],
+    pub(super) shows_diagnostics: bool,
+    pub(super) open_marks: OpenMarks,
+}
+
+/// The decorations of one line. The header of a closed fold also has the hidden lines' signs.
+#[derive(Clone, Default)]
+struct Notes<'a> {
+    /// The foremost sign of each layer, and that of all diagnostics.
+    signs: Vec<Styled<'a>>,
+    /// The first of the most severe diagnostics that start in the line.
+    diagnostic: Option<Styled<'a>>,
+    texts: Vec<Styled<'a>>,
+}
+
+impl<'a> Margins<'a> {
+    /// Paints each line's fold mark and signs, its fold's placeholder and its end-of-line texts.
+    pub(super) fn paint(&self, grid: &mut Grid, lines: &[Line]) {
+        for (line, notes) in lines.iter().zip(self.notes(lines)) {
+            let fold_mark = self.fold_mark(line, !notes.signs.is_empty());
+            self.paint_signs(grid, line.y, fold_mark, notes.signs);
+            line.paint_end(
+                grid,
+                notes.diagnostic.into_iter().chain(notes.texts).collect(),
+            );
+        }
     }
-    let role = grid.looks.role("ui.gutter.fold");
-    let x = gutter.right() - mark_offset(text).min(gutter.width);
-    for line in lines.iter().filter(|line| !line.is_cut) {
+
+    fn notes(&self, lines: &[Line]) -> Vec<Notes<'a>> {
+        let mut notes = vec![Notes::default(); lines.len()];
+        let Some((top, bottom)) = lines.first().zip(lines.last()) else {
+            return notes;
+        };
+        let visible = Span::new(top.start, bottom.last.max(top.start));
+        let index_of = |q| {
+            lines
+                .partition_point(|line| line.start <= q)
+                .saturating_sub(1)
+        };
+
+        for (layer_index, layer) in self.layers.iter().enumerate() {
+            for item in layer.touching(visible) {
+                let Span { q0, q1 } = item.at;
+                let last = match item.kind {
+                    Kind::Sign | Kind::RankedSign(_) => q1.saturating_sub(1).max(q0),
+                    Kind::Diagnostic(_) if self.shows_diagnostics => q0,
+                    Kind::LineEnd => q0,
+                    _ => continue,
+                };
+                if last < visible.q0 {
+                    continue;
+                }
+
+                let (styled, first) = (Styled::new(layer_index, layer, item), index_of(q0));
+                if item.kind != Kind::LineEnd {
+                    for line in &mut notes[first..=index_of(last)] {
+                        line.add_sign(styled);
+                    }
+                }
+                let is_hidden = q0 >= lines[first].limit;
+                if !is_hidden {
+                    notes[first].add_text(styled);
+                }
+            }
+        }
+        notes
+    }
+
+    fn fold_mark(&self, line: &Line, has_signs: bool) -> Option<char> {
+        if line.is_cut {
+            return None;
+        }
         let whole = match line.has_ended {
             true => Span::new(line.start, line.limit),
-            false => line_at(text, line.start),
+            false => line_at(self.text, line.start),
         };
-        let mark = match decor.fold_after(whole.q1 - 1) {
-            Some(_) => '▸',
-            None if range_from(&layers, whole).is_some() => '▾',
-            None => continue,
+        if self.decor.fold_after(whole.q1 - 1).is_some() {
+            return Some('▸');
+        }
+
+        let is_wanted = match self.open_marks {
+            OpenMarks::None => false,
+            // Otherwise each step of the cursor would push the signs aside.
+            OpenMarks::At(q) => (whole.q0..whole.q1).contains(&q) && !has_signs,
+            OpenMarks::All => true,
         };
-        grid.set(Rect::cell(x, line.y), mark, role);
+        (is_wanted && range_from(&self.decor.fold_layers(), whole).is_some()).then_some('▾')
+    }
+
+    /// Paints a fold's mark and then the signs, from the left. If they need more cells than the
+    /// line's number leaves, they take its place.
+    fn paint_signs(
+        &self,
+        grid: &mut Grid,
+        y: u16,
+        fold_mark: Option<char>,
+        mut signs: Vec<Styled<'_>>,
+    ) {
+        // The last cell parts the gutter from the text, unless it is the only one.
+        let width = self.gutter.width.saturating_sub(1).max(1);
+        let cells = Rect::row(self.gutter.x, y, width.min(self.gutter.width));
+        let room = usize::from(cells.width);
+        let fold_mark = fold_mark.filter(|_mark| room > usize::from(!signs.is_empty()));
+
+        signs.order_by_key(|sign| Reverse(sign.priority()));
+        signs.truncate(room - usize::from(fold_mark.is_some()));
+        // The lowest signs, such as git's, mark runs of lines, which should form one column.
+        signs.order_by_key(|sign| sign.priority() >= 0);
+
+        let fold_mark = fold_mark.map(|mark| (mark, "ui.gutter.fold"));
+        let signs = signs.into_iter().filter_map(Styled::sign);
+        let mut rest = cells;
+        let mut covers_number = false;
+        for (shape, style) in fold_mark.into_iter().chain(signs) {
+            covers_number |= is_digit(grid, rest.x, y);
+            grid.set(rest.first_column(), shape, grid.looks.role(style));
+            rest = rest.indented(1);
+        }
+        // Its remaining digits would read as another number.
+        if covers_number {
+            grid.fill(rest, Role::default());
+        }
     }
 }
 
-/// Paints each line's foremost sign, the placeholder of its fold and its end-of-line texts. The
-/// header of a closed fold also shows the signs of the hidden lines.
-pub(super) fn decorations(grid: &mut Grid, gutter: Rect, lines: &[Line], layers: &[&Layer]) {
-    let Some((top, bottom)) = lines.first().zip(lines.last()) else {
-        return;
-    };
-    let visible = Span::new(top.start, bottom.last.max(top.start));
-    let index_of = |q| {
-        lines
-            .partition_point(|line| line.start <= q)
-            .saturating_sub(1)
-    };
-    let (mut signs, mut texts) = (vec![None; lines.len()], vec![Vec::new(); lines.len()]);
-    for layer in layers {
-        for item in layer.touching(visible) {
-            let last = match item.kind {
-                Kind::Sign | Kind::RankedSign(_) => item.at.q1.saturating_sub(1).max(item.at.q0),
-                Kind::LineEnd | Kind::Diagnostic(_) => item.at.q0,
-                _ => continue,
-            };
-            if last < visible.q0 {
-                continue;
-            }
-            let (styled, first) = (Styled::new(layer, item), index_of(item.at.q0));
-            if item.kind != Kind::LineEnd {
-                for slot in &mut signs[first..=index_of(last)] {
-                    styled.offer(slot);
-                }
-            }
-            if !matches!(item.kind, Kind::Sign | Kind::RankedSign(_))
-                && item.at.q0 < lines[first].limit
-            {
-                texts[first].push(styled);
-            }
+fn is_digit(grid: &Grid, x: u16, y: u16) -> bool {
+    let cell = grid.row(y).get(usize::from(x));
+    cell.is_some_and(|cell| matches!(grid.content(*cell), Content::Char('0'..='9')))
+}
+
+impl<'a> Notes<'a> {
+    fn add_sign(&mut self, sign: Styled<'a>) {
+        let mut others = self.signs.iter_mut();
+        match others.find(|other| other.layer == sign.layer) {
+            Some(rival) if rival.priority() < sign.priority() => *rival = sign,
+            Some(_) => {}
+            None => self.signs.push(sign),
         }
     }
-    for ((line, sign), texts) in lines.iter().zip(signs).zip(texts) {
-        if let Some(sign) = sign.filter(|_| gutter.width > 0) {
-            sign.paint_sign(grid, Rect::cell(gutter.x, line.y));
+
+    fn add_text(&mut self, text: Styled<'a>) {
+        let is_worst = |worst: Styled<'_>| worst.priority() < text.priority();
+        match text.content.kind {
+            Kind::Diagnostic(_) if self.diagnostic.is_none_or(is_worst) => {
+                self.diagnostic = Some(text);
+            }
+            Kind::LineEnd => self.texts.push(text),
+            _ => {}
         }
-        line.paint_end(grid, texts);
     }
 }
 
 impl Line {
-    /// Paints the placeholder, and then as many texts as fit, the most severe first.
+    /// Paints the placeholder, and then as many texts as fit.
     fn paint_end(&self, grid: &mut Grid, mut texts: Vec<Styled<'_>>) {
         let mut rest = self.rest;
         if self.hidden_count > 0 {
@@ -207,7 +302,6 @@ impl Line {
             let label = placeholder(self.hidden_count);
             rest = rest.indented(1 + glyphs::note(grid, rest.indented(1), &label, role));
         }
-        texts.order_by_key(|text| Reverse(text.severity));
         texts.dedup_by_key(|text| text.content.text);
         for Styled { content, .. } in texts {
             let at = rest.indented(GAP_WIDTH);
@@ -223,12 +317,13 @@ impl Line {
 }
 
 impl<'a> Styled<'a> {
-    fn new(layer: &'a Layer, item: &'a Item) -> Self {
-        let (mut content, mut severity) = (Virtual::of(layer, item), None);
-        if let Kind::Diagnostic(own) = item.kind {
-            (content.style, severity) = (own.name(), Some(own));
+    fn new(layer_index: usize, layer: &'a Layer, item: &'a Item) -> Self {
+        let mut content = Virtual::of(layer, item);
+        let mut layer = Some(layer_index);
+        if let Kind::Diagnostic(severity) = item.kind {
+            (content.style, layer) = (severity.name(), None);
         }
-        Self { content, severity }
+        Self { content, layer }
     }
 
     const fn priority(self) -> i32 {
@@ -239,20 +334,13 @@ impl<'a> Styled<'a> {
         }
     }
 
-    fn offer(self, slot: &mut Option<Self>) {
-        if slot.is_none_or(|other| other.priority() < self.priority()) {
-            *slot = Some(self);
-        }
-    }
-
-    fn paint_sign(self, grid: &mut Grid, at: Rect) {
-        if let Some(c) = self.severity.map(sign).or(self.content.text.chars().next()) {
-            let is_safe = c.width() == Some(1) && !c.is_control();
-            grid.set(
-                at,
-                if is_safe { c } else { '?' },
-                grid.looks.role(self.content.style),
-            );
-        }
+    /// Returns its character in the gutter, and the style of that.
+    fn sign(self) -> Option<(char, &'a str)> {
+        let shape = match self.content.kind {
+            Kind::Diagnostic(severity) => sign(severity),
+            _ => self.content.text.chars().next()?,
+        };
+        let is_safe = shape.width() == Some(1) && !shape.is_control();
+        Some((if is_safe { shape } else { '?' }, self.content.style))
     }
 }

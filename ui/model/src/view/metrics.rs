@@ -13,7 +13,7 @@ use apex_replica::text::Span;
 use unicode_width::{UnicodeWidthChar as _, UnicodeWidthStr as _};
 
 use super::file_row::Segment;
-use super::preferences::{Numbers, Preferences};
+use super::preferences::{Numbers, Preferences, is_code};
 use super::project::project;
 use super::tags;
 use crate::layout::wrap::{Decor, Flow, Shape, Wrap};
@@ -34,6 +34,8 @@ const POSITION_WIDTH: u16 = 7;
 const NAME_WIDTH_MIN: usize = 16;
 /// Narrower bodies have no line numbers.
 const NUMBERED_WIDTH_MIN: u16 = 24;
+/// The least width of a gutter with signs, line numbers and a gap.
+const NUMBERED_GUTTER_MIN: u16 = 5;
 
 /// The value of the setting `layout`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -69,7 +71,8 @@ pub(crate) struct Options {
     pub(crate) expanded: Option<ViewId>,
     /// The tag that shows all its commands, because the cursor is at one that is left out.
     pub(crate) unabridged: Option<ViewId>,
-    /// The view with the cursor and the tag under the pointer. Other tags show no commands.
+    /// The tag with the cursor, and the tag or the body whose gutter is under the pointer. Other
+    /// tags show no commands, and other gutters do not mark every fold.
     pub(crate) attended: [Option<ViewId>; 2],
     /// The root that paths are relative to, in place of the session's.
     pub(crate) project: Option<Rc<str>>,
@@ -180,13 +183,27 @@ impl Options {
         }
     }
 
-    /// Returns the preferences of a view, whose language or project may have its own.
+    /// Returns the settings of a view's file, or of the text in a comparison that has no file.
+    fn settings_of<'a>(&self, state: &'a State, view: ViewId) -> Option<BufferSettings<'a>> {
+        let (_, buffer) = text_of(state, self.settings_view(state, view))?;
+        let has_settings = buffer.kind() == BufferKind::File || self.comparison_of(view).is_some();
+        has_settings.then(|| BufferSettings::new(state, buffer))
+    }
+
+    /// Returns the preferences as they are set. A language or a project may have its own.
+    fn configured(&self, state: &State, settings: Option<&BufferSettings<'_>>) -> Preferences {
+        match settings.filter(|settings| settings.has_overrides()) {
+            Some(settings) => Preferences::of(state, Some(settings)),
+            None => self.preferences,
+        }
+    }
+
+    /// Returns the preferences of a view, with the wrapping that its text gets.
     pub(crate) fn preferences_in(&self, state: &State, view: ViewId) -> Preferences {
-        let settings = file(state, self.settings_view(state, view))
-            .map(|file| BufferSettings::new(state, file));
-        let settings = settings.filter(BufferSettings::has_overrides);
-        let mut found = settings.map_or(self.preferences, |it| Preferences::of(state, Some(&it)));
-        if self.comparison_of(view).is_some_and(|it| it.is_cut) {
+        let settings = self.settings_of(state, view);
+        let mut found = self.configured(state, settings.as_ref());
+        let is_cut_code = found.cuts_code && settings.as_ref().is_some_and(is_code);
+        if is_cut_code || self.comparison_of(view).is_some_and(|sides| sides.is_cut) {
             found.wrap = Wrap::Off;
         }
         found
@@ -197,11 +214,10 @@ impl Options {
         if let Some(title) = self.title(view) {
             return self.title_width(state, title, width);
         }
-        let numbered = |it: &Buffer| {
-            u16::try_from(it.text().line_count().ilog10() + 1)
-                .unwrap_or(0)
-                .max(3)
-                + 2
+        let numbered = |buffer: &Buffer| {
+            let digits = u16::try_from(buffer.text().line_count().ilog10() + 1).unwrap_or(0);
+            let sign_count = if self.has_trim { 2 } else { 1 };
+            (sign_count + digits + 1).max(NUMBERED_GUTTER_MIN)
         };
         if let Some(compared) = self
             .comparison_of(view)
@@ -213,7 +229,8 @@ impl Options {
                 .filter_map(|it| text_of(state, it));
             return sides.map(|(_, it)| numbered(it)).max().unwrap_or(0);
         }
-        let has_numbers = self.preferences_in(state, view).numbers != Numbers::Off;
+        let settings = self.settings_of(state, view);
+        let has_numbers = self.configured(state, settings.as_ref()).numbers != Numbers::Off;
         match file(state, view) {
             Some(file) if has_numbers && width >= NUMBERED_WIDTH_MIN => numbered(file),
             // Each row of a panel starts with a space.

@@ -151,7 +151,7 @@ impl<'a> Roles<'a> {
         self.add(["function"], folders);
     }
 
-    /// Adds the styles, row styles and underlines of decorations that touch `visible`.
+    /// Adds the styles and row styles of decorations that touch `visible`.
     pub(super) fn add_layers(
         &mut self,
         layers: &[&'a Layer],
@@ -159,16 +159,12 @@ impl<'a> Roles<'a> {
         visible: Span,
         decor: Decor<'_>,
     ) {
-        let is_shown = |item: &&Item| {
-            let fold = decor.fold_over(item.at.q0);
-            fold.is_none_or(|fold| item.at.q1 > fold.q1 + 1)
-        };
         // A comparison's marks are the lowest layer.
         let marks = layers.first().copied().filter(|_| decor.compared.is_some());
         for layer in decor.layers(&[Kind::RowStyle]).chain(marks) {
             let lines = Span::new(text.line_start(text.line_of(visible.q0)), visible.q1);
             let items = layer.touching(lines).filter(|it| it.kind == Kind::RowStyle);
-            for item in items.filter(is_shown) {
+            for item in items.filter(|item| is_shown(item, decor)) {
                 let Span { q0, q1 } = item.at;
                 let end = text.line_end(q1.saturating_sub(1).max(q0));
                 let role = self.looks.over(self.plain, Virtual::of(layer, item).style);
@@ -176,19 +172,29 @@ impl<'a> Roles<'a> {
                 self.rows.push((at, self.looks.over(role, SHADED_ROW)));
             }
         }
-        let mut underlines = [const { Vec::new() }; Severity::Error as usize + 1];
         for &layer in layers {
-            let mut spans = Vec::new();
-            for item in layer.touching(visible) {
-                match item.kind {
-                    Kind::Style if is_shown(&item) => spans.push((item.at, item.style)),
-                    Kind::Diagnostic(severity) if is_shown(&item) => {
-                        underlines[severity as usize].push((underlined(text, item.at), 0));
-                    }
-                    _ => {}
-                }
-            }
+            let items = layer.touching(visible);
+            let styled = items.filter(|item| item.kind == Kind::Style && is_shown(item, decor));
+            let spans = styled.map(|item| (item.at, item.style)).collect();
             self.add(layer.styles().iter().map(String::as_str), spans);
+        }
+    }
+
+    /// Underlines the diagnostics that touch `visible`, on top of all styles.
+    pub(super) fn add_underlines(
+        &mut self,
+        layers: impl Iterator<Item = &'a Layer>,
+        text: &Text,
+        visible: Span,
+        decor: Decor<'_>,
+    ) {
+        let mut underlines = [const { Vec::new() }; Severity::Error as usize + 1];
+        for item in layers.flat_map(|layer| layer.touching(visible)) {
+            if let Kind::Diagnostic(severity) = item.kind
+                && is_shown(item, decor)
+            {
+                underlines[severity as usize].push((underlined(text, item.at), 0));
+            }
         }
         for (name, mut spans) in UNDERLINES.into_iter().zip(underlines) {
             spans.sort_unstable();
@@ -311,6 +317,12 @@ impl<'a> Roles<'a> {
         }
         role
     }
+}
+
+/// Returns whether some of an item's text is outside the closed folds.
+fn is_shown(item: &Item, decor: Decor<'_>) -> bool {
+    let fold = decor.fold_over(item.at.q0);
+    fold.is_none_or(|fold| item.at.q1 > fold.q1 + 1)
 }
 
 /// Widens an empty span to the next character, or to the previous one at the end of a line.

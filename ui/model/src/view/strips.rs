@@ -12,7 +12,6 @@ use super::lines::{self, Line};
 use super::preferences::Preferences;
 use super::text::{Painted, TextView};
 use crate::layout::Rect;
-use crate::layout::folds::mark_offset;
 use crate::layout::wrap::{Shape, Top, Wrap};
 use crate::theme::Surface;
 
@@ -39,7 +38,7 @@ struct Setting {
     surface: Surface,
     preferences: Preferences,
     flow: (Shape, Wrap, bool, u64),
-    mark_offset: u16,
+    shows_diagnostics: bool,
     decor: [bool; 5],
 }
 
@@ -52,7 +51,7 @@ impl Setting {
             surface: key.surface,
             preferences: view.preferences(),
             flow: (flow.shape, flow.wrap, flow.keeps_indent, flow.left),
-            mark_offset: mark_offset(view.buffer.text()),
+            shows_diagnostics: view.shows_diagnostics(),
             decor: [
                 decor.has_inlays,
                 decor.has_lines,

@@ -13,11 +13,11 @@ use apex_replica::text::Span;
 use super::cursors::Peer;
 use super::expected::Extent;
 use super::grid::Grid;
-use super::margins::{self, Line};
+use super::margins::{self, Line, Margins, OpenMarks};
 use super::preferences::{Numbers, Preferences};
 use super::roles::{Marks, Roles};
 use super::scene::{Caret, Extras, Scene, Sweep, spans_of};
-use super::{changes, covers, glyphs, guides, metrics};
+use super::{changes, covers, diagnostics, glyphs, guides, metrics};
 use crate::layout::differences::other;
 use crate::layout::wrap::{Compared, Decor, DecoratedRow, Flow, Glyph, Pin, Row, Shown, Top};
 use crate::layout::{Rect, buttons};
@@ -373,6 +373,7 @@ impl<'a> TextView<'a> {
         if !layers.is_empty() {
             let visible = self.visible(origin, until, height);
             roles.add_layers(layers, text, visible, self.flow.decor);
+            roles.add_underlines(self.diagnostic_layers(), text, visible, self.flow.decor);
         }
         roles
     }
@@ -401,13 +402,42 @@ impl<'a> TextView<'a> {
                 current,
                 self.preferences().numbers == Numbers::Relative,
             );
-            margins::fold_marks(grid, key.gutter, lines, text, self.flow.decor);
         }
         if !layers.is_empty() || !self.flow.decor.hidden.is_empty() {
             // The signs of tools would be mistaken for a comparison's.
             let count = self.flow.decor.compared.map_or(layers.len(), |_| 1);
-            margins::decorations(grid, key.gutter, lines, &layers[..count]);
+            let margins = Margins {
+                gutter: key.gutter,
+                text,
+                decor: self.flow.decor,
+                layers: &layers[..count],
+                shows_diagnostics: self.shows_diagnostics(),
+                open_marks: self.open_marks(),
+            };
+            margins.paint(grid, lines);
         }
+    }
+
+    fn open_marks(&self) -> OpenMarks {
+        if self.extras.options.attended.contains(&Some(self.key.id)) {
+            OpenMarks::All
+        } else if self.key.has_focus {
+            OpenMarks::At(self.key.cursor())
+        } else {
+            OpenMarks::None
+        }
+    }
+
+    /// Returns whether its buffer has diagnostics, and no reason to hide them.
+    pub(super) fn shows_diagnostics(&self) -> bool {
+        self.diagnostic_layers().next().is_some()
+    }
+
+    fn diagnostic_layers(&self) -> impl Iterator<Item = &'a Layer> + use<'a> {
+        let (buffer, version) = (self.key.buffer, self.key.version);
+        let stores = self.extras.decorations.into_iter();
+        let layers = stores.flat_map(move |store| diagnostics::layers(store, buffer));
+        layers.filter(move |layer| layer.version() == version)
     }
 }
 

@@ -12,7 +12,7 @@ use crate::app::failure::{Result, miss};
 use crate::app::windows::scroll::{Reveal, reveal};
 use crate::app::workspace::Workspace;
 use crate::input::{Button, Mouse, MouseKind};
-use crate::layout::folds::{Fold, line_at, line_count, mark_offset, placeholder, range_from};
+use crate::layout::folds::{Fold, line_at, line_count, placeholder, range_from};
 
 const NO_RANGE: &str = "nothing to fold here; folds come from the tool for its language";
 
@@ -218,8 +218,9 @@ fn fold_at_cell(ws: &Workspace, view: ViewId, Mouse { x, y, .. }: Mouse) -> Opti
         let is_on_it = usize::from(offset) < placeholder(line_count(text, hidden)).width();
         return is_on_it.then_some(Clicked::Closed(hidden));
     }
-    // Without line numbers, the mark is in the cell before the text.
-    let is_on_mark = [1, mark_offset(text)].contains(&(area.x - x));
+    // The mark is in the gutter's first cell, and the cell before the text counts too.
+    let (.., window) = ws.geometry.visible.window(view.window()?)?;
+    let is_on_mark = x == window.body.after_first_column().x || x + 1 == area.x;
     let line = Some(line_at(text, start)).filter(|line| line.q0 == start && is_on_mark)?;
     if let Some(hidden) = flow.decor.fold_after(line.q1 - 1) {
         return Some(Clicked::Closed(hidden));

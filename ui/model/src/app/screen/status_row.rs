@@ -9,7 +9,7 @@ use crate::app::tools::segments;
 use crate::app::workspace::Workspace;
 use crate::layout::wrap::spelled;
 use crate::view::file_row::{Part, Segment};
-use crate::view::{self, Modal, Status};
+use crate::view::{self, Modal, Status, diagnostics};
 
 /// Returns the row. A long message takes the room of the other parts, the least important first.
 pub(crate) fn segments(
@@ -59,7 +59,7 @@ fn counts(ws: &Workspace) -> Vec<Segment> {
         .focused_body()
         .and_then(|view| ws.state().buffer_of(view));
     let count = |severity| {
-        let count = ws.decorations.count(buffer?, severity);
+        let count = diagnostics::count(&ws.decorations, buffer?, severity);
         let text = || format!(" {}{count}", view::sign(severity));
         (count > 0).then(|| Segment::new(Part::Count(severity), text()))
     };

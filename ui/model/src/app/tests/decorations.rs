@@ -76,9 +76,13 @@ impl Rig {
 
     /// Replaces the tool's layer. Its only style is `tool`.
     fn send(&mut self, items: Vec<Item>) {
+        self.send_layer("main", "tool", items);
+    }
+
+    fn send_layer(&mut self, name: &str, style: &str, items: Vec<Item>) {
         let (buffer, target, _) = self.ws().text(self.view).unwrap();
-        let layer = Layer::new(target.version(), vec!["tool".into()], items);
-        let (tool, name) = (SERVER, "main".into());
+        let layer = Layer::new(target.version(), vec![style.into()], items);
+        let (tool, name) = (SERVER, name.into());
         let message = ToUi::Decorations(LayerId { buffer, tool, name }, Some(layer));
         let app = &mut self.world.uis[0].app;
         app.router
@@ -250,12 +254,33 @@ fn a_row_style_covers_every_row_of_its_lines_below_other_styles() {
 }
 
 #[test]
-fn all_notes_of_a_line_are_shown_with_the_most_severe_first() {
+fn a_line_shows_its_most_severe_diagnostic_and_then_all_other_notes() {
     let mut rig = Rig::new("|ab");
     rig.decorate(&[
         (Kind::LineEnd, "a", "one"),
         (Kind::LineEnd, "a", "second note"),
+        (Kind::Diagnostic(Severity::Warning), "a", "odd"),
         (Kind::Diagnostic(Severity::Error), "b", "bad"),
     ]);
+    let other = rig.item(Kind::Diagnostic(Severity::Error), "b", "worse");
+    rig.send_layer("other", "tool", vec![other]);
     assert_eq!(rig.rows(), ["●  1 ab  bad  one  secon…"]);
+}
+
+#[test]
+fn a_file_shows_no_diagnostics_while_it_has_a_conflict() {
+    let mut rig = Rig::new("|a\nb\n=======");
+    let error = Kind::Diagnostic(Severity::Error);
+    rig.decorate(&[(error, "a", "bad"), (error, "b", "bad")]);
+    let before = rig.screen();
+    assert_eq!(rig.styles(0, 1), "diagnostic.error");
+
+    let marker = rig.item(Kind::Style, "=======", "");
+    rig.send_layer("other", "diff.delta.conflict", vec![marker]);
+    let screen = rig.screen();
+    assert!(!screen.contains('●') && !screen.contains("bad"), "{screen}");
+    assert_eq!(rig.styles(0, 1), "");
+
+    rig.send_layer("other", "tool", Vec::new());
+    assert_eq!(rig.screen(), before);
 }

@@ -266,7 +266,8 @@ fn prose_wraps_and_code_does_only_when_asked() {
             world.keys("Alt-H z");
         }
         world.keys("Alt-H z");
-        assert_eq!(world.setting("wrap"), Some("prose"), "{name}");
+        let setting = world.uis[0].app.ws.session.setting("wrap");
+        assert_eq!(setting, Some("prose"), "{name}");
     }
 }
 

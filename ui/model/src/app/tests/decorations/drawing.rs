@@ -145,17 +145,27 @@ fn paging_passes_no_line_under_pinned_rows() {
 }
 
 #[test]
-fn the_sign_of_the_highest_priority_is_shown() {
+fn each_layer_shows_its_foremost_sign_if_need_be_in_place_of_the_number() {
     let mut rig = Rig::new("|a\nb\nc");
     let error = Kind::Diagnostic(Severity::Error);
     rig.decorate(&[
-        (Kind::RankedSign(-10), "a\nb\nc", "~"),
-        (Kind::Sign, "a\nb", "@"),
+        (Kind::Sign, "b\nc", "@"),
         (error, "b", ""),
         (error, "c", ""),
         (Kind::RankedSign(50), "c", ">"),
     ]);
-    assert_eq!(rig.rows(), ["@  1 a", "●  2 b", ">  3 c"]);
+    assert_eq!(rig.rows(), ["   1 a", "●@ 2 b", ">● 3 c"]);
+
+    let changed = rig.item(Kind::RankedSign(-10), "a\nb\nc", "~");
+    rig.send_layer("changes", "tool", vec![changed]);
+    assert_eq!(rig.rows(), ["~  1 a", "~●@2 b", "~>●3 c"]);
+
+    let stop = rig.item(Kind::RankedSign(70), "c", "*");
+    rig.send_layer("stop", "tool", vec![stop]);
+    assert_eq!(rig.rows()[2], "~*>● c");
+
+    rig.world.set("line-numbers", "off");
+    assert_eq!(rig.rows(), ["~a", "●b", "*c"]);
 }
 
 #[test]

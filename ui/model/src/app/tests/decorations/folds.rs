@@ -8,7 +8,7 @@ use crate::theme::Mark;
 const SOURCE: &str = "|top\nfn a {\n  if b {\n    one\n  }\n}\nlast\n";
 const OUTER: &str = "fn a {\n  if b {\n    one\n  }\n}";
 const INNER: &str = "if b {\n    one\n  }";
-const CLOSED: [&str; 4] = ["   1 top", "  ▸2 fn a {  … 4 lines", "   7 last", "   8"];
+const CLOSED: [&str; 4] = ["   1 top", "▸  2 fn a {  … 4 lines", "   7 last", "   8"];
 
 impl Rig {
     fn foldable() -> Self {
@@ -49,7 +49,7 @@ fn folding_again_closes_the_parent_and_unfolding_opens_one_level() {
     rig.keys("Down Down Down Alt-H f Left");
     assert_eq!(
         rig.rows()[1..4],
-        ["  ▾2 fn a {", "  ▸3   if b {  … 2 lines", "   6 }"]
+        ["   2 fn a {", "▸  3   if b {  … 2 lines", "   6 }"]
     );
     assert_eq!(rig.cursor(), Some((8, 2)));
     rig.keys("Alt-H f Left");
@@ -63,6 +63,26 @@ fn folding_again_closes_the_parent_and_unfolding_opens_one_level() {
     rig.resize(80, 10);
     rig.keys("Up Alt-Shift-H");
     assert!(rig.world.status(0).starts_with("nothing to fold here"));
+}
+
+#[test]
+fn open_folds_are_marked_at_the_cursor_and_while_the_pointer_is_in_the_gutter() {
+    let mut rig = Rig::foldable();
+    let marked = |rig: &Rig| rig.screen().matches('▾').count();
+    assert_eq!(marked(&rig), 0);
+    rig.keys("Down");
+    assert_eq!(rig.rows()[1..3], ["▾  2 fn a {", "   3   if b {"]);
+
+    let Rect { x, y, .. } = rig.area();
+    for (x, count) in [(x - 2, 2), (x, 1)] {
+        let report = MouseReport {
+            x,
+            y,
+            ..MouseReport::default()
+        };
+        rig.world.event(0, Event::Mouse(report, None));
+        assert_eq!(marked(&rig), count);
+    }
 }
 
 #[test]
@@ -102,7 +122,7 @@ fn a_fold_at_the_end_of_the_text_keeps_the_cursor_in_its_header() {
     rig.click(15, 5);
     assert_eq!(rig.shown(), "a {|\r\nb\r\n}");
     rig.keys("Alt-A");
-    assert_eq!(rig.rows(), ["  ▸1 a {  … 2 lines"]);
+    assert_eq!(rig.rows(), ["▸  1 a {  … 2 lines"]);
     rig.keys("Ctrl-End");
     assert_eq!(rig.cursor(), Some((1, 2)));
 }
@@ -111,7 +131,7 @@ fn a_fold_at_the_end_of_the_text_keeps_the_cursor_in_its_header() {
 fn the_mark_and_the_placeholder_can_be_clicked() {
     let mut rig = Rig::foldable();
     for x in [-1, 10] {
-        rig.click(-3, 1);
+        rig.click(-5, 1);
         assert_eq!(rig.rows(), CLOSED);
         rig.click(x, 1);
         assert!(rig.hidden().is_empty());
@@ -261,9 +281,9 @@ fn blank_lines_around_a_fold_can_be_deleted_and_added() {
     let mut rig = Rig::new("|\na {\nb\n}\n\n\nc");
     rig.decorate(&[(Kind::Folded, "a {\nb\n}", "")]);
     rig.keys("Delete Enter Backspace Down Delete Down Backspace");
-    assert_eq!(rig.rows(), ["  ▸1 a {  … 2 lines", "   4 c"]);
+    assert_eq!(rig.rows(), ["▸  1 a {  … 2 lines", "   4 c"]);
     rig.keys("Up Alt-Shift-H");
-    assert_eq!(rig.rows(), ["  ▾1 a {", "   2 b", "   3 }", "   4 c"]);
+    assert_eq!(rig.rows(), ["▾  1 a {", "   2 b", "   3 }", "   4 c"]);
 }
 
 #[test]
@@ -292,7 +312,7 @@ fn deleting_a_fold_leaves_the_marks_of_its_neighbours_working() {
     assert!(rig.hidden().is_empty());
     rig.click(-1, 3);
     rig.click(-1, 0);
-    assert_eq!(rig.rows(), ["  ▸1 a {  … 2 lines", "  ▸4 c {  … 2 lines"]);
+    assert_eq!(rig.rows(), ["▸  1 a {  … 2 lines", "▸  4 c {  … 2 lines"]);
 }
 
 #[test]
@@ -326,7 +346,7 @@ fn a_range_starts_folded_once_and_never_around_the_cursor() {
 fn a_line_that_ends_one_range_and_starts_another_stays_visible() {
     let mut rig = Rig::new("|if {\na\n} else {\nb\n}\n");
     rig.decorate(&[(Kind::Folded, "{\na\n}", ""), (Kind::Folded, "{\nb\n}", "")]);
-    let rows = ["  ▸1 if {  … 1 line", "  ▸3 } else {  … 2 lines", "   6"];
+    let rows = ["▸  1 if {  … 1 line", "▸  3 } else {  … 2 lines", "   6"];
     assert_eq!(rig.rows(), rows);
 }
 
@@ -340,7 +360,7 @@ fn a_header_shows_hidden_signs_and_the_lines_after_a_long_fold_are_decorated() {
         (Kind::LineBelow, "|bad", "hidden too"),
         (Kind::Style, "last", ""),
     ]);
-    assert_eq!(rig.rows(), ["●  1 a {  … 502 lines", " 504 last last"]);
+    assert_eq!(rig.rows(), ["▸●  1 a {  … 502 lines", "  504 last last"]);
     assert_eq!(rig.styles(0, 1), "tool");
     rig.act("key Ctrl-F\ntype last");
     let (grid, area) = (rig.world.uis[0].app.grid(), rig.area());
