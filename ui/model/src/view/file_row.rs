@@ -55,6 +55,8 @@ pub(super) fn paint(grid: &mut Grid, mut area: Rect, segments: &[Segment], plain
     grid.fill(area, plain);
     for segment in segments {
         let role = match segment.part {
+            // In the status row, only the message has the accent, so that the eye finds it.
+            Part::Tool(_) if grid.has_status_row => plain,
             Part::Project | Part::Tool(_) | Part::Message { is_alarm: false } => {
                 Role::plain(Surface::Status)
             }

@@ -120,6 +120,7 @@ impl Router {
         };
         let candidates = status::Candidates {
             notice,
+            has_warning_notice: self.notices.has_warning(),
             awaits_tool: self.overlays.dialogs.awaits_tool(),
             warning,
             progress,

@@ -4,6 +4,7 @@
 
 use apex_replica::ids::{AttachmentId, Millis, NoticeId, SERVER, ViewId};
 use apex_replica::limits;
+use apex_replica::model::decoration::Severity;
 use apex_replica::model::entry::MetaOp;
 use apex_replica::model::meta::Meta;
 use apex_replica::model::records::TOOL_CARD;
@@ -25,9 +26,9 @@ use crate::app::windows;
 use crate::app::windows::scroll::{Reveal, reveal};
 use crate::app::workspace::Workspace;
 use crate::input::Input;
-use crate::view::Status;
+use crate::view::{self, Status};
 
-/// Notices from this level up are alarms. Those of level 0 are only listed.
+/// Notices from this level up come before other news. Those of level 0 are only listed.
 pub(crate) const WARNING_LEVEL: u8 = 2;
 /// Cells of the row reserved for its other parts and the hint.
 const RESERVED_WIDTH: u16 = 44;
@@ -96,6 +97,10 @@ impl Notices {
             .map(|(_, notice)| notice)
     }
 
+    pub(crate) fn has_warning(&self) -> bool {
+        self.unread().any(|notice| notice.level >= WARNING_LEVEL)
+    }
+
     /// Summarizes the unread notices for the status.
     pub(crate) fn status(
         &self,
@@ -105,8 +110,10 @@ impl Notices {
     ) -> Option<Status> {
         let newest = self.unread().next_back()?;
         let width = ws.geometry.size.width;
-        let is_alarm = self.unread().any(|notice| notice.level >= WARNING_LEVEL);
-        let reserved = match (is_alarm, ws.geometry.options.has_status_row) {
+        let has_warning = self.has_warning();
+        let has_status_row = ws.geometry.options.has_status_row;
+        let is_alarm = has_warning && (!has_status_row || self.unread().any(Notice::is_alarm));
+        let reserved = match (has_warning, has_status_row) {
             (true, false) => RESERVED_WIDTH,
             (false, false) | (true, true) => RESERVED_WIDTH / 2,
             (false, true) => RESERVED_WIDTH / 4,
@@ -123,8 +130,11 @@ impl Notices {
         if newest.is_from_tool {
             text = format!("via {}: {text}", newest.sender);
         }
-        if !is_alarm {
+        if !has_warning {
             return Some(Status { text, is_alarm });
+        }
+        if !is_alarm {
+            text = format!("{} {text}", view::sign(Severity::Warning));
         }
         let key = bindings.key_for(ws, &Input::command("Notices"));
         let key = key.map(|key| format!("{key}: ")).unwrap_or_default();
@@ -217,6 +227,11 @@ impl Part for Notices {
 }
 
 impl Notice {
+    /// Returns whether it is an error, or a warning of the daemon. A tool's warning is a remark.
+    fn is_alarm(&self) -> bool {
+        self.level > WARNING_LEVEL || self.stay == Stay::UntilRead
+    }
+
     fn line(&self) -> String {
         let level = match self.level {
             0 => "debug",

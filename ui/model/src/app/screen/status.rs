@@ -13,7 +13,7 @@ use crate::app::windows::panel::running_commands;
 use crate::app::workspace::session::TAKE_OVER_HINT;
 use crate::app::workspace::{Topic, Workspace};
 use crate::input::Input;
-use crate::view::Status;
+use crate::view::{Status, diagnostics};
 
 /// How long the status mentions a window that was not given the focus.
 const BACKGROUND_MS: u64 = 10_000;
@@ -22,12 +22,14 @@ const BACKGROUND_MS: u64 = 10_000;
 #[derive(Debug)]
 pub(crate) struct Candidates {
     pub(crate) notice: Option<Status>,
+    /// Whether an unread notice is a warning, or worse.
+    pub(crate) has_warning_notice: bool,
     /// Whether the user's last input ran a tool's command, which the notice may answer.
     pub(crate) awaits_tool: bool,
     /// About the connection or lost text.
     pub(crate) warning: Option<String>,
     pub(crate) progress: Option<String>,
-    /// Says what to do with the focused file, and hides notices that are not alarms.
+    /// Says what to do with the focused file, and hides notices that are not warnings.
     pub(crate) hint: Option<String>,
     /// Whether the selections are the lines of one block.
     pub(crate) is_block: bool,
@@ -42,6 +44,7 @@ pub(crate) fn line(
 ) -> Status {
     let Candidates {
         notice,
+        has_warning_notice,
         awaits_tool,
         warning,
         progress,
@@ -49,6 +52,7 @@ pub(crate) fn line(
         is_block,
     } = candidates;
 
+    let is_urgent = has_warning_notice && notice.is_some();
     let has_answer = awaits_tool && notice.is_some() && !ws.session.is_acme();
     let place = background_status(ws);
     let has_place = place.is_some();
@@ -71,9 +75,11 @@ pub(crate) fn line(
         }
         return status;
     }
-    let notice = notice
-        .filter(|it| it.is_alarm || hint.is_none())
-        .or(hint.map(plain));
+    let notice = if is_urgent {
+        notice
+    } else {
+        hint.map(plain).or(notice)
+    };
     let notice = notice.or_else(|| reminder(ws, bindings, advisor).map(plain));
     let annotation = selection_count(ws)
         .filter(|_| !is_block)
@@ -81,7 +87,7 @@ pub(crate) fn line(
         .map(plain);
     let commands = running_commands(ws);
     match (notice, annotation.or_else(|| annotation_status(ws))) {
-        (Some(notice), _) if notice.is_alarm || has_place => notice,
+        (Some(notice), _) if is_urgent || has_place => notice,
         (Some(notice), Some(annotation)) if has_answer => {
             plain(format!("{} | {}", notice.text, annotation.text))
         }
@@ -224,10 +230,8 @@ fn focus_status(ws: &Workspace, advisor: &mut Advisor<'_>) -> Option<String> {
 /// Returns the most severe diagnostic at the cursor, which may not fit at the end of its line.
 fn diagnostic_status(ws: &Workspace) -> Option<String> {
     let (id, _, view) = ws.text(ws.focus?)?;
-    let items = ws
-        .decorations
-        .layers(id)
-        .flat_map(|layer| layer.touching(Span::at(view.dot.q0)));
+    let layers = diagnostics::layers(&ws.decorations, id);
+    let items = layers.flat_map(|layer| layer.touching(Span::at(view.dot.q0)));
     let diagnostics = items.filter_map(|item| match item.kind {
         Kind::Diagnostic(severity) => Some((severity, item.text.lines().next()?)),
         _ => None,

@@ -196,3 +196,21 @@ fn no_message_says_offline_after_reconnecting() {
         assert_eq!(world.status(0), after);
     }
 }
+
+#[test]
+fn a_warning_is_an_alarm_only_if_it_comes_from_the_daemon() {
+    for (level, start, is_alarm) in [(2, "▲ odd", false), (3, "odd", true)] {
+        let mut world = World::new(100, 24);
+        world.open("/t/f", "|");
+        let op = MetaOp::Notify {
+            notice: world.authority.node_mut().new_notice(),
+            owner: world.uis[0].app.ws.node().attachment(),
+            level,
+            text: "odd".into(),
+        };
+        world.authority.node_mut().append_meta(op).unwrap();
+        world.pass(1);
+        assert_eq!(world.status(0), format!("{start} (Ctrl-K n: Notices)"));
+        assert_eq!(world.uis[0].app.status().is_alarm, is_alarm);
+    }
+}
