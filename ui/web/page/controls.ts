@@ -2,7 +2,7 @@
 
 import { bar, frame, message } from "./controls/bars";
 import { DialogView, menu } from "./controls/dialogs";
-import { divider, panel, scrollBar, start, title } from "./controls/panes";
+import { divider, dropZone, panel, scrollBar, start, title } from "./controls/panes";
 import type { Part, Parts } from "./controls/parts";
 import type { Context, View } from "./controls/view";
 import type { Keyboard } from "./keyboard";
@@ -13,6 +13,7 @@ const VIEWS: { [Kind in keyof Parts]: (context: Context) => View<Parts[Kind]> } 
   bar,
   dialog: (context) => new DialogView(context),
   divider,
+  dropZone,
   frame,
   menu,
   message,

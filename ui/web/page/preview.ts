@@ -111,10 +111,21 @@ export class Preview {
       this.openUrl(url);
       return;
     }
-    const slug = (text: string) => text.toLowerCase().replace(/[^\p{L}\p{N}]/gu, "");
-    const headings = [...this.article.querySelectorAll("h1, h2, h3, h4, h5, h6")];
-    const anchor = this.article.querySelector(`[data-anchor="${CSS.escape(url.slice(1))}"]`);
-    (anchor ?? headings.find((it) => slug(it.textContent) === slug(url)))?.scrollIntoView();
+    const name = decoded(url.slice(1));
+    const anchor = this.article.querySelector(`[data-anchor="${CSS.escape(name)}"]`);
+    const top = ["", "top"].includes(name) ? this.article : undefined;
+    (anchor ?? this.heading(name) ?? top)?.scrollIntoView();
+  }
+
+  /** Returns the heading that an anchor names. The second `Usage` is `usage-1`. */
+  private heading(anchor: string): Element | undefined {
+    const counts = new Map<string, number>();
+    return [...this.article.querySelectorAll("h1, h2, h3, h4, h5, h6")].find((heading) => {
+      const name = slug(heading.textContent);
+      const count = counts.get(name) ?? 0;
+      counts.set(name, count + 1);
+      return (count > 0 ? name + String(count) : name) === slug(anchor);
+    });
   }
 
   private build(steps: Step[]): HTMLElement {
@@ -149,6 +160,19 @@ export class Preview {
       if (name !== "class" && name !== "title") picture.setAttribute(name, value);
     }
     stub.replaceWith(picture);
+  }
+}
+
+/** Forges disagree about punctuation, so only letters and digits count, as in `anchors.rs`. */
+function slug(text: string): string {
+  return text.toLowerCase().replace(/[^\p{L}\p{N}]/gu, "");
+}
+
+function decoded(text: string): string {
+  try {
+    return decodeURIComponent(text);
+  } catch {
+    return text;
   }
 }
 

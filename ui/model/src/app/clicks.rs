@@ -1,6 +1,7 @@
 //! Finds what a press has hit in the last frame, and gives the press to it.
 
 use std::collections::VecDeque;
+use std::rc::Rc;
 
 use apex_replica::ids::{ViewId, WindowId};
 
@@ -8,7 +9,7 @@ use super::bindings::Bindings;
 use super::browser::menu::{self, Opener, Subject};
 use super::comparison;
 use super::contents::Contents;
-use super::dragging::{Drag, Handle};
+use super::dragging::{self, Drag, Handle};
 use super::editor::mouse::Pointer;
 use super::failure::Result;
 use super::intent::{Intent, Outcome};
@@ -21,6 +22,7 @@ use super::workspace::Workspace;
 use super::workspace::kind::WindowKind;
 use crate::input::{Button, Input, Mouse, MouseKind};
 use crate::layout::Target;
+use crate::view::grid::Grid;
 
 /// The most presses whose targets are remembered while they wait.
 const HIT_COUNT_MAX: usize = 64;
@@ -32,6 +34,8 @@ pub(super) struct Clicks {
     arrived: VecDeque<(Mouse, Hit)>,
     /// The last press.
     pressed: Option<Mouse>,
+    /// The pane that would take what is being dragged, if it were dropped now.
+    aimed_pane: Option<WindowId>,
 }
 
 #[derive(Debug)]
@@ -116,8 +120,35 @@ impl Clicks {
         }
     }
 
-    /// Returns the row or the tab on which the first button is released after a drag.
-    pub(super) fn drop_target(&self, ws: &Workspace, mouse: Mouse) -> Option<Handle> {
+    /// Follows a drag over the panes.
+    pub(super) fn aim(&mut self, ws: &Workspace, drag: &Drag, mouse: Mouse) {
+        self.aimed_pane = match mouse.kind {
+            MouseKind::Drag => pane_for(ws, drag, mouse),
+            _ => None,
+        };
+    }
+
+    /// Tints the pane that would take a drop.
+    pub(super) fn paint_aim(&self, ws: &Workspace, grid: &mut Rc<Grid>) {
+        let body = self.aimed_pane.map(ViewId::Body);
+        let Some(area) = body.and_then(|body| ws.geometry.text_area(body)) else {
+            return;
+        };
+
+        let grid = Rc::make_mut(grid);
+        for y in area.y..area.bottom() {
+            for x in area.x..area.right() {
+                grid.add_style(x, y, "ui.selection");
+            }
+        }
+    }
+
+    /// Returns the pane, the row or the tab on which the first button is released after a drag.
+    pub(super) fn drop_target(&self, ws: &Workspace, drag: &Drag, mouse: Mouse) -> Option<Handle> {
+        if let Some(pane) = pane_for(ws, drag, mouse) {
+            return Some(Handle::Pane(pane));
+        }
+
         // The press may have put something else under a pointer that has not moved.
         let pressed = self.pressed?;
         match self.hotspots.at(mouse) {
@@ -164,6 +195,14 @@ impl Clicks {
             Hit::Spot(spot) => Ok(Outcome::Used(activate(ws, spot, mouse))),
         }
     }
+}
+
+/// Returns the pane under the pointer, if it can show what is being dragged.
+fn pane_for(ws: &Workspace, drag: &Drag, mouse: Mouse) -> Option<WindowId> {
+    let Target::Text(ViewId::Body(window)) = ws.geometry.target(mouse.x, mouse.y) else {
+        return None;
+    };
+    (drag.fits_pane(ws) && dragging::takes_drops(ws, window)).then_some(window)
 }
 
 /// Output scrolls all the time, so only the position in a file counts.

@@ -50,6 +50,7 @@ use super::overlay::stack::Overlays;
 use super::presence::follow;
 use super::presence::follow::Follow;
 use super::screen::hints::Hints;
+use super::screen::links::PointedLink;
 use super::screen::notices::Notices;
 use super::screen::themes::Themes;
 use super::sync::awaited::Awaited;
@@ -128,6 +129,7 @@ pub(super) struct Router {
     pub(super) recent_files: RecentFiles,
     pub(super) themes: Themes,
     hints: Hints,
+    link: PointedLink,
     notices: Notices,
     follow: Follow,
     auto_scroll: AutoScroll,
@@ -597,14 +599,15 @@ impl Router {
         }
         let mouse = self.pointer.resolve_ctrl_click(ws, raw);
         let mouse = self.pointer.resolve_alt_click(ws, mouse);
+        self.clicks.aim(ws, &self.contents.drag, mouse);
         if mouse.kind == MouseKind::Up(Button::First) {
             let drag = std::mem::take(&mut self.contents.drag);
             if let Some(intent) = self.contents.rows.release(ws, mouse)? {
                 return self.route(ws, Some(intent));
             }
-            let target = self.clicks.drop_target(ws, mouse);
+            let target = self.clicks.drop_target(ws, &drag, mouse);
             if let Some(target) = target.filter(|_| self.pointer.is_idle()) {
-                let intent = drag.drop_on(ws, target)?;
+                let intent = drag.drop_on(ws, &mut self.contents.rows, target)?;
                 return self.route(ws, intent);
             }
         }
@@ -641,8 +644,9 @@ impl Router {
         self.must_settle = true;
         let queue = &mut self.gate.queue;
         let Contents { rows, drag, .. } = &mut self.contents;
-        let intent = match gesture {
-            Gesture::Drag | Gesture::Drop => presses::drag(ws, drag, control, gesture)?,
+        let intent = match (control, gesture) {
+            (Control::Link(window, url), _) => Some(self.media.follow_link(ws, *window, url)?),
+            (_, Gesture::Drag | Gesture::Drop) => presses::drag(ws, drag, rows, control, gesture)?,
             _ => presses::handle(ws, &self.bindings, queue, rows, (control, gesture))?,
         };
         self.route(ws, intent)

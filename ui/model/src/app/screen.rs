@@ -4,6 +4,7 @@ pub(super) mod advice;
 pub(super) mod file_row;
 pub(super) mod hints;
 pub(super) mod hotspots;
+pub(super) mod links;
 pub(super) mod notices;
 pub(super) mod regions;
 pub(super) mod render;

@@ -14,6 +14,7 @@ mod comparing;
 mod consent;
 mod decorations;
 mod drafts;
+mod dragging;
 mod each;
 mod editing;
 mod failures;

@@ -63,6 +63,11 @@ pub enum Part {
         control: Token,
         thumb: [u16; 2],
     },
+    /// A pane, as a target that exists only while a tab or a row is being dragged.
+    DropZone {
+        area: Area,
+        control: Token,
+    },
     /// The line along the left edge of an area, or else along its top.
     Divider {
         area: Area,

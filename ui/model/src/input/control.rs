@@ -56,6 +56,8 @@ pub(crate) enum Control {
     /// The text field with this index, in the overlay that has the keyboard.
     Field(usize),
     File(String),
+    /// A link in a window's preview.
+    Link(WindowId, String),
     ScrollBar(WindowId),
     LeftEdge(WindowId),
     TopEdge(WindowId),

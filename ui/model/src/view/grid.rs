@@ -210,7 +210,7 @@ impl Grid {
     }
 
     /// Stacks a theme style on the character that covers a cell.
-    pub(super) fn add_style(&mut self, x: u16, y: u16, name: &str) {
+    pub(crate) fn add_style(&mut self, x: u16, y: u16, name: &str) {
         let Some(&cell) = self.row(y).get(usize::from(x)) else {
             return;
         };

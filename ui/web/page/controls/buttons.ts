@@ -59,8 +59,7 @@ function fill(element: HTMLElement, button: Button, kind: keyof typeof KINDS): v
   const { role, state } = KINDS[kind];
   const isTab = kind === "tab";
   const dragGroup = isTab && canClose ? "tabs" : undefined;
-  const awaitsConfirmation = kind === "choice" && isCurrent;
-  const abilities = { hasMenu: isTab, canClose, dragGroup, awaitsConfirmation };
+  const abilities = { hasMenu: isTab, canClose, dragGroup, fitsPane: isTab };
   bind(element, control === null ? null : { control, ...abilities });
   element.role = role;
   element.ariaLabel = control !== null || role ? nameOf(button) : null;

@@ -5,7 +5,7 @@ import { showButtons } from "./buttons";
 import { showGroups } from "./groups";
 import { ListView } from "./list";
 import { type Gesture, type Parts, WHOLE } from "./parts";
-import { bind, pressed, watchDrags } from "./presses";
+import { bind, PANES, pressed, watchDrags } from "./presses";
 import { add, type Context, isOutdated, place, styled, type View } from "./view";
 
 /** A held press on a scroll bar's track pages on after this delay, at this interval. */
@@ -94,6 +94,18 @@ export function scrollBar({ screen, report }: Context): View<Parts["scrollBar"]>
       place(box, part.area, screen);
       thumb.style.setProperty("--size", String((last - first) / WHOLE));
       thumb.style.setProperty("--fraction", String(first / Math.max(WHOLE - last + first, 1)));
+    },
+    remove: () => box.remove(),
+  };
+}
+
+/** It takes the pointer only during a drag, and then also over a preview's frame. */
+export function dropZone({ screen }: Context): View<Parts["dropZone"]> {
+  const box = add(element("panes"), "div", "drop-zone");
+  return {
+    show({ area, control }) {
+      place(box, area, screen);
+      bind(box, { control, dragGroup: PANES });
     },
     remove: () => box.remove(),
   };

@@ -110,6 +110,7 @@ export interface Parts {
     hints: Button[];
   };
   scrollBar: { area: Area; control: Token; thumb: [start: number, end: number] };
+  dropZone: { area: Area; control: Token };
   divider: { area: Area; isVertical: boolean; control: Token | null };
   start: { area: Area; groups: Group[] };
   menu: { title: string; groups: Group[]; buttons: Button[] };

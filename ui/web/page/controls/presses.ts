@@ -13,13 +13,16 @@ export interface Target {
   canClose?: boolean;
   /** What the second half of a double click means after this. Without it, that half is dropped. */
   second?: Gesture | undefined;
-  /** Whether it is a selected choice, which the second half of a double click on it confirms. */
-  awaitsConfirmation?: boolean;
   /** Whether a click with Ctrl or Shift selects it together with others. */
   selectsSeveral?: boolean;
   /** A mouse can drag it onto another control of this group. */
   dragGroup?: string | undefined;
+  /** Whether it can be dragged onto a pane as well. */
+  fitsPane?: boolean;
 }
+
+/** The drag group of the panes. */
+export const PANES = "panes";
 
 const targets = new WeakMap<Element, Target>();
 
@@ -105,8 +108,11 @@ export class Presses {
 
     // A finger scrolls instead.
     const isHeld = event.pointerType === "mouse" && event.buttons === 1;
-    if (!isHeld || target.dragGroup === undefined) return;
-    const member = memberAt(event.target, target.dragGroup);
+    if (!isHeld || target.dragGroup === undefined) return this.endDrag();
+    document.body.dataset["drag"] = target.fitsPane ? "to-pane" : "within";
+    // That may have put a pane's zone under the pointer.
+    const pointed = document.elementFromPoint(event.clientX, event.clientY);
+    const member = memberAt(pointed, target.dragGroup) ?? memberAt(pointed, PANES);
     const isOther = member && targets.get(member)?.control !== target.control;
     this.hover(isOther ? member : undefined);
   };
@@ -121,7 +127,7 @@ export class Presses {
   };
 
   private readonly onKey = (event: KeyboardEvent) => {
-    if (event.key !== "Escape" || !this.hovered) return;
+    if (event.key !== "Escape" || !("drag" in document.body.dataset)) return;
     event.stopImmediatePropagation();
     this.down = undefined;
     this.endDrag();
@@ -129,6 +135,7 @@ export class Presses {
 
   private endDrag(): void {
     clearTimeout(this.longPress);
+    delete document.body.dataset["drag"];
     this.hover(undefined);
   }
 
@@ -151,9 +158,6 @@ export class Presses {
     const first = this.firstClick;
     this.firstClick = undefined;
     if (first?.second) this.send(first, first.second);
-    else if (target?.awaitsConfirmation && target.control === first?.control) {
-      this.send(target, "click");
-    }
   };
 
   private readonly onContextMenu = (event: MouseEvent) => {

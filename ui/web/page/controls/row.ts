@@ -21,6 +21,7 @@ export function fill(element: HTMLElement, row: Row, list: List): void {
     second: list.hasMenu ? "enter" : undefined,
     selectsSeveral: list.abilities.selectsSeveral,
     dragGroup: list.abilities.canDrag ? list.name : undefined,
+    fitsPane: isExpanded === null,
   });
   Object.assign(element, {
     id: `${list.name}-${String(row.index)}`,

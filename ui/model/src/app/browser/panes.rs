@@ -1,4 +1,4 @@
-//! The controls of the windows: titles, hints, scroll bars and dividers.
+//! The controls of the windows: titles, hints, scroll bars, dividers and targets for drops.
 
 use apex_commands::exec;
 use apex_config::actions::Place as Listed;
@@ -11,12 +11,14 @@ use apex_replica::text::Span;
 use super::buttons::Offers;
 use super::{bars, lists};
 use crate::app::comparison::labels;
+use crate::app::dragging;
 use crate::app::screen::hints;
 use crate::app::screen::sheet::Sheet;
 use crate::app::table::capitalized;
 use crate::app::windows::panes::edge_at;
 use crate::app::windows::sides::Sides;
 use crate::app::workspace::Workspace;
+use crate::app::workspace::geometry::catalog::terminal_project;
 use crate::app::workspace::kind::WindowKind;
 use crate::browser::parts::{self, Button, Part, WHOLE};
 use crate::input::control::{Command, Control, Place};
@@ -46,6 +48,13 @@ pub(crate) fn describe(offers: Offers<'_>, sheet: &mut Sheet<'_>, frame: &Frame)
             lists::describe(offers, sheet, window);
         } else if has_controls {
             scroll_bar(ws, sheet, frame, window);
+        }
+        if offers.can_act && dragging::takes_drops(ws, window.id) {
+            let zone = Part::DropZone {
+                area: window.area.into(),
+                control: Control::Place(Place::Window(window.id)).into(),
+            };
+            sheet.add(format!("drop-{}", window.id), zone);
         }
     }
     if let Some(area) = hints::area(ws).filter(|_| ws.kind(ws.command_view()) != WindowKind::List) {
@@ -82,6 +91,10 @@ fn title(offers: Offers<'_>, sheet: &mut Sheet<'_>, window: &WindowArea) {
         let in_tag = tag_buttons(offers, id);
         let is_new = |new: &Button| buttons.iter().all(|known| known.text != new.text);
         buttons.extend(Vec::from_iter(in_tag.into_iter().filter(is_new)));
+        if terminal_project(ws.state(), id).is_some() {
+            let another = Control::run_in(id, Command::action("new-terminal"));
+            buttons.push(Button::new("New terminal", another).only_icon("add"));
+        }
     }
     // A comparison has one button for both sides, at its right end.
     if labels::area(ws).is_none_or(|area| sides.is_none() || area.right() == window.area.right()) {

@@ -5,7 +5,7 @@ use apex_replica::model::buffer::Buffer;
 
 use super::menu::{self, Opener, Subject};
 use crate::app::bindings::Bindings;
-use crate::app::dragging::{Drag, Handle};
+use crate::app::dragging::{self, Drag, Handle};
 use crate::app::failure::{Result, miss};
 use crate::app::input::queue::Queue;
 use crate::app::intent::Intent;
@@ -86,12 +86,16 @@ pub(crate) fn handle(
 pub(crate) fn drag(
     ws: &mut Workspace,
     drag: &mut Drag,
+    lists: &mut Rows,
     control: &Control,
     gesture: Gesture,
 ) -> Result<Option<Intent>> {
     let held = std::mem::take(drag);
     let handle = match *control {
         Control::Tab(window) => Handle::Tab(window),
+        Control::Place(Place::Window(window)) if dragging::takes_drops(ws, window) => {
+            Handle::Pane(window)
+        }
         Control::Place(Place::Row(window, version, start)) => {
             let view = body(ws, window)?;
             Handle::Row(view, rows::find(ws, view, version, start)?)
@@ -100,7 +104,7 @@ pub(crate) fn drag(
     };
 
     if gesture == Gesture::Drop {
-        return held.drop_on(ws, handle);
+        return held.drop_on(ws, lists, handle);
     }
     *drag = Drag::of(ws, handle);
     Ok(None)

@@ -88,7 +88,7 @@ impl Router {
                 let result = transfer::drop_at(ws, (x, y), control, serial);
                 self.gate.conclude(ws, result, false);
             }
-            Event::Browser(BrowserEvent::Followed(id, url)) => self.follow_link(ws, &id, &url),
+            Event::Browser(BrowserEvent::Followed(id, url)) => self.follow_link(ws, &id, url),
             Event::Login(LoginEvent::Question { text, is_echoed }) => {
                 let prompt = &mut self.overlays.protected.secret;
                 prompt.on_login_question(text, is_echoed);
@@ -156,14 +156,13 @@ impl Router {
     }
 
     /// Opens a preview's link as a click, which keeps its place among the user's keys.
-    fn follow_link(&mut self, ws: &mut Workspace, id: &str, url: &str) {
+    fn follow_link(&mut self, ws: &mut Workspace, id: &str, url: String) {
         let mut visible = ws.geometry.visible_windows();
         let window = visible.find(|window| window.raw().to_string() == id);
         drop(visible);
 
-        match window.map(|window| self.media.linked_file(ws, window, url)) {
-            Some(Ok(path)) => self.handle(ws, Event::Input(Control::File(path).click())),
-            Some(Err(failure)) => self.gate.conclude(ws, Err(failure), false),
+        match window {
+            Some(window) => self.handle(ws, Event::Input(Control::Link(window, url).click())),
             None => ws.info(presses::CLOSED),
         }
     }
@@ -178,7 +177,8 @@ impl Router {
         terminal::mouse::hover(ws, report);
         windows::point_at(ws, report.x, report.y);
         let has_closed = self.overlays.hover.point_at(ws, (report.x, report.y));
-        has_closed || ws.geometry.revision() != revision
+        let has_other_link = self.link.point_at(ws, (report.x, report.y));
+        has_closed || has_other_link || ws.geometry.revision() != revision
     }
 
     /// Returns the input for a press. An answer becomes its key or its action at once, unless it

@@ -112,7 +112,9 @@ impl Router {
         let hung = self.bindings.tools.hung.first();
         let hung = hung.map(|tool| format!("{} is hung", tools::name(ws, *tool)));
         let is_block = self.vim.selected_shape() == Some(Shape::Block);
-        let hint = awaited::hint(ws, &self.bindings, advisor).or_else(|| self.media.hint(ws));
+        let hint = awaited::hint(ws, &self.bindings, advisor)
+            .or_else(|| self.media.hint(ws))
+            .or_else(|| self.link.hint(ws));
         // A tool that reads keys must not crowd out the name of its mode.
         let notice = match self.bindings.tools.reading {
             Some(_) => None,
@@ -190,6 +192,8 @@ impl Router {
         self.media.paint(ws, grid);
         labels::paint(ws, grid);
         placeholders::paint(ws, grid);
+        self.link.paint(ws, grid);
+        self.clicks.paint_aim(ws, grid);
         if !ws.geometry.is_browser {
             self.hints.paint(ws, grid);
             self.overlays.start.paint_page(ws, grid);

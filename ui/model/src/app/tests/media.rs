@@ -116,6 +116,51 @@ fn a_preview_opens_beside_its_source_and_follows_it() {
 }
 
 #[test]
+fn a_preview_follows_a_file_that_is_renamed() {
+    let mut world = browser(&[("a.md", "text")]);
+    run(&mut world, "Preview");
+    world.edit(0, "f /t/b.md");
+    world.act(0, "type more ");
+    assert_eq!(visible(&world, 0), "*b.md 40x39, b.md+Preview 40x39");
+    assert!(sent(&mut world).last().unwrap().starts_with("more"));
+    world.check_hashes();
+}
+
+#[test]
+fn a_link_in_a_preview_goes_to_its_anchor() {
+    let linked = "é\n\n# Usage\n\nÉté, `two`\n---\n\n## Usage\n";
+    for (anchor, line) in [
+        ("usage", 2),
+        ("%C3%A9t%C3%A9-two", 4),
+        ("usage-1", 7),
+        ("L2-L3", 1),
+        ("absent", 0),
+    ] {
+        let mut world = browser(&[("a.md", ""), ("b.md", linked)]);
+        run(&mut world, "Preview");
+        let preview = embeds(&world)[0].window.raw().to_string();
+        let click = BrowserEvent::Followed(preview, format!("b.md#{anchor}"));
+        world.event(0, Event::Browser(click));
+
+        let ws = &world.uis[0].app.ws;
+        let (_, file, view) = ws.text(ws.command_view()).unwrap();
+        let reached = (file.name(), file.text().line_of(view.dot.q0));
+        assert_eq!(reached, ("/t/b.md", line), "{anchor}");
+    }
+}
+
+#[test]
+fn a_phone_shows_a_preview_in_place_of_its_source() {
+    let mut world = project(30, 30, &["a.md"]);
+    world.uis[0].app.router.media.is_supported = true;
+    world.use_page(0);
+    run(&mut world, "Preview");
+    assert_eq!(visible(&world, 0), "*a.md+Preview 30x28");
+    run(&mut world, "Preview");
+    assert_eq!(visible(&world, 0), "*a.md 30x28");
+}
+
+#[test]
 fn preview_shows_the_source_of_a_picture() {
     let mut world = browser(&[("a.svg", "<svg/>")]);
     run(&mut world, "Preview");
@@ -126,7 +171,8 @@ fn preview_shows_the_source_of_a_picture() {
 
 #[test]
 fn a_preview_reads_only_local_pictures_that_are_not_private() {
-    let source = "![](none.png) ![](key.png) ![](a.txt) ![](/t/b%20c.gif) ![](b%20c.gif)";
+    let source = "![](none.png) ![](key.png) ![](a.txt) ![](/t/b%20c.gif) ![](b%20c.gif) \
+        ![](/b%20c.gif)";
     let files = [
         ("a.md", source),
         ("b c.gif", "GIF"),
@@ -136,7 +182,10 @@ fn a_preview_reads_only_local_pictures_that_are_not_private() {
     let mut world = browser(&files);
     world.set("private.patterns", "key.*");
     run(&mut world, "Preview");
-    assert_eq!(sent(&mut world), [source, "b%20c.gif is GIF"]);
+    assert_eq!(
+        sent(&mut world),
+        [source, "b%20c.gif is GIF", "/b%20c.gif is GIF"]
+    );
     world.act(0, "type x");
     assert_eq!(sent(&mut world), [format!("x{source}")]);
 }

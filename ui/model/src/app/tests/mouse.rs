@@ -214,3 +214,38 @@ fn looking_again_in_the_same_cell_finds_the_next_match() {
         assert_eq!(world.uis[0].app.ws.dot(view), Span::new(start, start + 4));
     }
 }
+
+#[test]
+fn a_location_is_underlined_under_the_pointer_where_ctrl_click_opens_it() {
+    let mut world = panes::project(80, 25, &["in-a-file.rs:1"]);
+    let (name, text) = (
+        "/t/+Errors".into(),
+        "see a.go:12:3: wrong\nand so on\n".into(),
+    );
+    world.propose(vec![Change::Append { name, text }]);
+
+    for (pointed, expected) in [("go:12", "a.go:12:3"), ("wrong", ""), ("FILE.RS", "")] {
+        let (x, y) = world.find(0, pointed);
+        let report = MouseReport {
+            x,
+            y,
+            ..MouseReport::default()
+        };
+        world.event(0, Event::Mouse(report, None));
+
+        let grid = world.uis[0].app.grid();
+        let mut underlined = String::new();
+        for cell in grid.row(y) {
+            if grid
+                .looks
+                .names(cell.role.look)
+                .contains(&"underline".into())
+                && let view::grid::Content::Char(c) = grid.content(*cell)
+            {
+                underlined.push(c);
+            }
+        }
+        assert_eq!(underlined, expected);
+        assert_eq!(world.screen_has("Ctrl-click"), !expected.is_empty());
+    }
+}

@@ -3,7 +3,7 @@
 use apex_replica::model::panel::Side;
 
 use super::panels::{TREE, Tool, commands, docking, with_tree};
-use super::panes::{project, screen, visible};
+use super::panes::{project, visible};
 use super::*;
 use crate::app::tools::row_marks;
 
@@ -139,18 +139,6 @@ fn a_drop_runs_at_its_target_with_the_dragged_rows_selected() {
     world.act(0, "b1 tea .. soup\nwait 6000");
     assert_eq!(commands(&world), ["Open drop soup"]);
     assert_eq!(selected(&world), "tea milk");
-}
-
-#[test]
-fn a_tab_is_dragged_to_the_place_of_another() {
-    let mut world = project(80, 25, &["a.rs", "b.rs", "c.rs"]);
-    for (drag, expected) in [
-        ("a.rs .. c.rs", " t  b.rs  c.rs  a.rs"),
-        ("c.rs .. b.rs", " t  c.rs  b.rs  a.rs"),
-    ] {
-        world.act(0, &format!("b1 {drag}"));
-        assert_eq!(screen(&world, 0)[0], expected);
-    }
 }
 
 #[test]

@@ -4,6 +4,7 @@
 //!    replace that match. Enter or a double click goes to the file.
 //! 2. A file that a click has opened closes when a click opens the next one, unless the user has
 //!    been in it. Looking through a list therefore leaves one tab.
+//! 3. A row that is dropped on a pane is not previewed. Its file gets that pane, and the focus.
 
 use std::collections::BTreeSet;
 
@@ -11,6 +12,7 @@ use apex_replica::ids::{ViewId, WindowId};
 use apex_replica::model::entry::BufferKind;
 
 use crate::app::intent::{Intent, built_in};
+use crate::app::windows::panes;
 use crate::app::workspace::Workspace;
 use crate::app::workspace::kind::WindowKind;
 
@@ -35,6 +37,8 @@ enum Stage {
     },
     /// It has shown this view, and the list has taken the focus back.
     Showed(ViewId),
+    /// The command of a row is running, for the pane of this window.
+    Dropped(WindowId),
 }
 
 impl RowFocus {
@@ -43,6 +47,10 @@ impl RowFocus {
             let open = ws.geometry.panes.catalog.documents.clone();
             self.stage = Stage::Clicked { list, open };
         }
+    }
+
+    pub(crate) fn on_drop(&mut self, pane: WindowId) {
+        self.stage = Stage::Dropped(pane);
     }
 
     /// Goes to what the first click has shown, or lets its command do so.
@@ -62,7 +70,7 @@ impl RowFocus {
     }
 
     pub(crate) const fn is_clicked(&self) -> bool {
-        matches!(self.stage, Stage::Clicked { .. })
+        matches!(self.stage, Stage::Clicked { .. } | Stage::Dropped(_))
     }
 
     /// Makes the preview an ordinary window once the user is in it.
@@ -72,10 +80,12 @@ impl RowFocus {
         }
     }
 
-    /// Call this when the row's command has ended. Returns whether it has moved the focus back.
+    /// Call this when the row's command has ended. Returns whether it has changed the screen.
     pub(crate) fn restore(&mut self, ws: &mut Workspace) -> bool {
-        let Stage::Clicked { list, open } = std::mem::take(&mut self.stage) else {
-            return false;
+        let (list, open) = match std::mem::take(&mut self.stage) {
+            Stage::Clicked { list, open } => (list, open),
+            Stage::Dropped(pane) => return finish_drop(ws, pane),
+            Stage::Free | Stage::Showed(_) => return false,
         };
 
         // On a small screen, the file takes the list's place.
@@ -105,4 +115,14 @@ impl RowFocus {
         let is_alone = ws.peers.others.is_empty() && ws.session.is_leading();
         (is_untouched && is_alone && !is_visible).then(|| Intent::Run(built_in(view, "Del")))
     }
+}
+
+/// Moves a dropped row's file to its pane, if another pane was showing it already.
+fn finish_drop(ws: &mut Workspace, pane: WindowId) -> bool {
+    let shown = &ws.geometry.panes.shown;
+    match ws.focused_window() {
+        Some(window) if shown.in_pane(window) => panes::move_to_pane(ws, window, pane),
+        _ => return false,
+    }
+    true
 }

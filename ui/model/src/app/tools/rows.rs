@@ -134,9 +134,10 @@ impl Rows {
             ws.double_clicks.claim(Receiver::Row);
         }
 
-        // If a press expanded a branch, the targets of a drag would move away from the pointer.
+        // If a press expanded a branch or showed a file, it would change the targets of a drag.
         let may_expand = matches!(aim, Aim::Activate | Aim::Toggle) && is_branch(ws, view, row);
-        if may_expand && can_drag(ws, view) {
+        let may_show = aim == Aim::Activate && !ws.session.is_acme();
+        if (may_expand || may_show) && can_drag(ws, view) {
             self.pressed = Some(click);
             row_marks::clear(ws);
             select(ws, view, row);
@@ -147,11 +148,14 @@ impl Rows {
 
     /// Takes a release of the first button, which completes a click unless it has left its row.
     pub(crate) fn release(&mut self, ws: &mut Workspace, mouse: Mouse) -> Result<Option<Intent>> {
+        let pointed = ws.geometry.target(mouse.x, mouse.y);
         match self.pressed.take() {
-            Some(click) if click.y == mouse.y => match click.row(ws) {
-                Some(row) => self.act(ws, click.view, row, click.aim),
-                None => miss(GONE),
-            },
+            Some(click) if click.y == mouse.y && pointed == Target::Text(click.view) => {
+                match click.row(ws) {
+                    Some(row) => self.act(ws, click.view, row, click.aim),
+                    None => miss(GONE),
+                }
+            }
             _ => Ok(None),
         }
     }
@@ -186,6 +190,23 @@ impl Rows {
         }
         self.focus.on_click(ws, view);
         Ok(run(ws, view, aim))
+    }
+
+    /// Acts on a row that was dropped on a pane, which then gets the file that it shows.
+    pub(crate) fn open_in_pane(
+        &mut self,
+        ws: &mut Workspace,
+        view: ViewId,
+        row: u64,
+        pane: WindowId,
+    ) -> Option<Intent> {
+        ws.set_focus(ViewId::Body(pane));
+        ws.arrange();
+
+        row_marks::clear(ws);
+        select(ws, view, row);
+        self.focus.on_drop(pane);
+        run(ws, view, Aim::Activate)
     }
 }
 
@@ -255,7 +276,7 @@ impl Click {
     }
 }
 
-fn is_branch(ws: &Workspace, view: ViewId, row: u64) -> bool {
+pub(crate) fn is_branch(ws: &Workspace, view: ViewId, row: u64) -> bool {
     text(ws, view).is_some_and(|text| panel::outline(text, row).0 != Expander::Leaf)
 }
 

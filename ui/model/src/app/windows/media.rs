@@ -5,6 +5,7 @@
 //! 2. A preview is a scratch window named after its source, so it is moved, closed and restored
 //!    like any other. A terminal shows its text, into which it renders the Markdown.
 
+mod anchors;
 mod formats;
 mod linked;
 mod rendered;
@@ -14,16 +15,17 @@ use std::rc::Rc;
 
 use apex_commands::exec::Invocation;
 use apex_commands::exec::path::directory_of;
-use apex_replica::ids::{BufferId, RequestId, Version, ViewId, WindowId};
+use apex_replica::ids::{BufferId, RequestId, Shard, Version, ViewId, WindowId};
 use apex_replica::model::buffer::Buffer;
-use apex_replica::model::entry::BufferKind;
+use apex_replica::model::entry::{BufferKind, BufferOp};
 use apex_replica::replica::node::NodeError;
 use apex_replica::replica::rewriting;
 use apex_replica::replica::windows::{self, Placement};
 use apex_replica::text::name::one_line;
 
-use self::formats::{PICTURE_LEN_MAX, is_markdown, is_previewable, picture_type};
-use self::linked::LinkedPictures;
+use self::anchors::Anchor;
+use self::formats::{MARKDOWN_LEN_MAX, PICTURE_LEN_MAX, is_markdown, is_previewable, picture_type};
+use self::linked::{LinkedPictures, linked_file};
 use self::rendered::RenderedPreviews;
 use crate::app::events::{Effect, Media, Picture};
 use crate::app::failure::{Result, fail};
@@ -36,8 +38,6 @@ use crate::layout::Rect;
 use crate::layout::tree::{Axis, PANE_COUNT_MAX};
 use crate::theme::Role;
 use crate::view::grid::{Content, Grid};
-
-const MARKDOWN_LEN_MAX: u64 = 1 << 20;
 
 const NEEDS_BROWSER: &str = "a picture needs a browser; run `apex web start` to open one";
 const PLACEHOLDER: &str = "The preview appears here while the file is open.\n";
@@ -63,6 +63,10 @@ pub(crate) struct MediaWindows {
     as_text: BTreeSet<BufferId>,
     /// The source of each visible window's media, as last sent.
     sent: BTreeMap<WindowId, Revision>,
+    /// The source of each preview that has been visible, by the preview's own buffer.
+    sources: BTreeMap<BufferId, BufferId>,
+    /// The place to go to in the file that a link is opening.
+    anchor: Option<Anchor>,
     linked: LinkedPictures,
     rendered: RenderedPreviews,
 }
@@ -105,30 +109,24 @@ impl MediaWindows {
         Ok(())
     }
 
-    /// Returns the file for a link that the user has clicked in a window's preview.
-    pub(crate) fn linked_file(
-        &self,
+    /// Opens the file of a link that the user has clicked in a window's preview.
+    pub(crate) fn follow_link(
+        &mut self,
         ws: &Workspace,
         window: WindowId,
         url: &str,
-    ) -> Result<String> {
-        let source = self
-            .source(ws, window)
-            .map_or("", |(_, buffer)| buffer.name());
-        let has_source = |root: &&str| {
-            let rest = source.strip_prefix(root.trim_end_matches('/'));
-            rest.is_some_and(|rest| rest.starts_with('/'))
-        };
-        let project = ws.project().filter(has_source);
-
-        let root = project.unwrap_or(directory_of(source));
-        match linked::linked_file(root, source, url) {
-            Some(path) if !source.is_empty() => Ok(path),
-            _ => fail(format!(
+    ) -> Result<Intent> {
+        let source = self.source(ws, window).map(|(_, buffer)| buffer.name());
+        let Some(path) = source.and_then(|source| linked_file(root_of(ws, source), source, url))
+        else {
+            return fail(format!(
                 "a preview opens only the project's files and http, https and mailto links, not {}",
                 one_line(url)
-            )),
-        }
+            ));
+        };
+
+        self.anchor = Anchor::of(&path, url);
+        Ok(Intent::open(path, String::new()))
     }
 
     /// Says how to see the focused file, if it is a picture of which only the bytes are shown.
@@ -209,6 +207,37 @@ impl MediaWindows {
             .collect()
     }
 
+    /// Renames the previews whose files have been renamed, because the name is their only link.
+    fn follow_renames(&mut self, ws: &mut Workspace) {
+        for window in ws.geometry.visible_windows() {
+            let own = ws.state().buffer_of(ViewId::Body(window));
+            if let Some((preview, (source, _))) = own.zip(self.source(ws, window))
+                && preview != source
+            {
+                self.sources.insert(preview, source);
+            }
+        }
+
+        self.sources.retain(|&preview, &mut source| {
+            let state = ws.state();
+            let Some((own, file)) = state.buffer(preview).zip(state.buffer(source)) else {
+                return false;
+            };
+
+            let name = format!("{}{PREVIEW_SUFFIX}", file.name());
+            let is_outdated = state.buffer_named(&name).is_none() && is_previewable(file.name());
+            let would_leak_name = file.is_private() && !own.is_private();
+            if is_outdated && !would_leak_name && ws.node().leads(Shard::Buffer(preview)) {
+                let rename = BufferOp::Name { name, group: None };
+                if let Err(error) = ws.node_mut().append_buffer(preview, rename) {
+                    ws.error(&error);
+                }
+                ws.refresh();
+            }
+            true
+        });
+    }
+
     /// Returns the Markdown file that a window is the preview of.
     fn markdown_source(&self, ws: &Workspace, window: WindowId) -> Option<BufferId> {
         let name = ws.buffer(ViewId::Body(window))?.name();
@@ -236,11 +265,20 @@ impl MediaWindows {
 }
 
 impl Part for MediaWindows {
+    fn before_input(&mut self, _ws: &Workspace) {
+        self.anchor = None;
+    }
+
     /// Sends the media that have appeared, changed or disappeared.
     fn settle(&mut self, ws: &mut Workspace) {
         if !ws.session.is_attached() {
             return;
         }
+        self.follow_renames(ws);
+        if let Some(anchor) = self.anchor.take_if(|anchor| anchor.is_reachable(ws)) {
+            anchor.go_there(ws);
+        }
+
         if !self.is_supported {
             let windows = ws.geometry.visible_windows();
             let previews = windows.filter_map(|it| Some((it, self.markdown_source(ws, it)?)));
@@ -261,7 +299,8 @@ impl Part for MediaWindows {
                 } else {
                     media_of(buffer)
                 };
-                self.linked.follow(window, buffer.name(), &media);
+                let root = root_of(ws, buffer.name());
+                self.linked.follow(window, root, buffer.name(), &media);
                 changes.push(Effect::Media(window, media));
             }
             self.sent.insert(window, revision);
@@ -296,6 +335,16 @@ pub(crate) fn has_markdown(ws: &Workspace) -> bool {
     file.is_some_and(|file| is_markdown(file.name()))
 }
 
+/// Returns the directory at which the links in a file start if they start with a slash.
+fn root_of<'a>(ws: &'a Workspace, source: &'a str) -> &'a str {
+    let has_source = |root: &&str| {
+        let rest = source.strip_prefix(root.trim_end_matches('/'));
+        rest.is_some_and(|rest| rest.starts_with('/'))
+    };
+    let project = ws.project().filter(has_source);
+    project.unwrap_or(directory_of(source))
+}
+
 fn is_markdown_preview(name: &str) -> bool {
     name.strip_suffix(PREVIEW_SUFFIX).is_some_and(is_markdown)
 }
@@ -304,6 +353,12 @@ fn open_preview(ws: &mut Workspace, source: WindowId, name: &str) -> Result<(), 
     let node = ws.node_mut();
     let (buffer, preview) = windows::scratch_window(node, name, Placement::LastColumn)?;
     rewriting::set_scratch_text(node, buffer, PLACEHOLDER)?;
+    if ws.geometry.is_phone() {
+        // It shows only the focused window.
+        ws.set_focus(ViewId::Body(preview));
+        return Ok(());
+    }
+
     ws.set_focus(ViewId::Body(source));
     ws.arrange();
     let shown = &mut ws.geometry.panes.shown;

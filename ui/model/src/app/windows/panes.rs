@@ -3,7 +3,7 @@
 use apex_replica::ids::{ViewId, WindowId};
 use apex_replica::model::entry::BufferKind;
 use apex_replica::model::panel::Side;
-use apex_replica::model::records::{PANEL_SIZES, SHOWN_PANES};
+use apex_replica::model::records::{PANEL_SIZES, SHOWN_PANES, TAB_ORDER};
 use apex_replica::replica::windows;
 
 use super::habits;
@@ -108,6 +108,22 @@ pub(crate) fn show_beside(ws: &mut Workspace, window: WindowId) {
     let focus = ws.focused_window();
     ws.geometry.panes.show_beside(window, focus);
     ws.arrange();
+}
+
+/// Shows a document in the pane of another, and focuses it. If it has a pane, the two swap places.
+pub(crate) fn move_to_pane(ws: &mut Workspace, window: WindowId, pane: WindowId) {
+    let buffer = |id| ws.state().buffer_of(ViewId::Body(id));
+    if buffer(window) == buffer(pane) {
+        return focus(ws, pane);
+    }
+
+    match &mut ws.geometry.panes.shown.tree {
+        Some(tree) if tree.contains(window) && tree.contains(pane) => tree.swap(window, pane),
+        // A document replaces the one that had the focus before it.
+        Some(tree) if tree.contains(pane) => focus(ws, pane),
+        _ => {}
+    }
+    focus(ws, window);
 }
 
 /// Brings the next panel of the focused side to the front. From a file, goes to a panel.
@@ -369,6 +385,11 @@ pub(crate) fn update(ws: &mut Workspace) {
     ];
     for change in changes.into_iter().flatten() {
         ws.store(ViewId::Top, change);
+    }
+
+    if ws.leads_text(ViewId::Top) && std::mem::take(&mut ws.geometry.panes.catalog.has_new_order) {
+        let order = ws.geometry.panes.catalog.order_to_store();
+        ws.store_in_top_row(&TAB_ORDER, order);
     }
 }
 

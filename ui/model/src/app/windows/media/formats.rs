@@ -2,6 +2,7 @@
 
 /// The longest picture, and the total length of the pictures in one preview.
 pub(super) const PICTURE_LEN_MAX: usize = 32 << 20;
+pub(super) const MARKDOWN_LEN_MAX: u64 = 1 << 20;
 
 const MARKDOWN_EXTENSIONS: [&str; 5] = ["md", "markdown", "mdown", "mkd", "mdx"];
 const PICTURE_TYPES: [(&str, &str); 9] = [

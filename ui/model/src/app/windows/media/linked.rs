@@ -48,20 +48,19 @@ struct Wanted {
 
 impl LinkedPictures {
     /// Queues the pictures that are new in a window's media. `source` is the name of its file.
-    pub(super) fn follow(&mut self, window: WindowId, source: &str, media: &Media) {
+    pub(super) fn follow(&mut self, window: WindowId, root: &str, source: &str, media: &Media) {
         let Media::Markdown(text) = media else {
             return;
         };
         let Preview { blocks, urls, .. } = self.previews.get_or_default(window);
         let (parsed, _) = blocks.update(text);
         for url in blocks.all()[parsed].iter().flat_map(|it| it.value.urls()) {
-            if let Some(path) = relative_path(&url)
+            if let Some(path) = picture_path(root, source, &url)
                 && let Some(media_type) = picture_type(&path)
                 && urls.len() < COUNT_MAX
                 && !urls.contains(&url)
             {
                 urls.insert(url.clone());
-                let path = join(directory_of(source), &path);
                 self.waiting.push_back(Wanted {
                     window,
                     url,
@@ -165,6 +164,14 @@ impl Pictures {
     }
 }
 
+/// Returns the file of a picture in `source`. Unlike a link, a relative one may be outside `root`.
+fn picture_path(root: &str, source: &str, url: &str) -> Option<String> {
+    if url.starts_with('/') {
+        return linked_file(root, source, url);
+    }
+    Some(join(directory_of(source), &relative_path(url)?))
+}
+
 /// Returns the file that a link in `source` leads to, unless that is outside `root`. As on a
 /// forge, a link that starts with a slash starts at the root.
 pub(super) fn linked_file(root: &str, source: &str, url: &str) -> Option<String> {
@@ -194,7 +201,11 @@ fn relative_path(url: &str) -> Option<String> {
     if path.starts_with('/') || path.split('/').next()?.contains(':') {
         return None;
     }
-    let mut parts = path.split('%');
+    percent_decoded(path)
+}
+
+pub(super) fn percent_decoded(text: &str) -> Option<String> {
+    let mut parts = text.split('%');
     let mut bytes = Vec::from(parts.next()?);
     for part in parts {
         let (digits, rest) = part.split_at_checked(2).unwrap_or_default();

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use apex_replica::ids::{BufferId, ViewId, WindowId};
 use apex_replica::model::entry::BufferKind;
 use apex_replica::model::layout::Layout;
-use apex_replica::model::records::{OUTPUT_TERMINAL, PROJECT_TERMINAL};
+use apex_replica::model::records::{OUTPUT_TERMINAL, PROJECT_TERMINAL, TAB_ORDER};
 use apex_replica::model::state::{Bookmark, State};
 
 use super::sets::{Counts, include};
@@ -19,6 +19,8 @@ pub(crate) const KEYS_WINDOW: &str = "+Keys";
 pub(crate) const PREVIEW_SUFFIX: &str = "+Preview";
 /// The starts of the names of scratch windows that are read like files. `win` uses a dash.
 const PAGES: [&str; 5] = ["+Source", STDIN_WINDOW, HELP_WINDOW, KEYS_WINDOW, "-"];
+/// The most tabs whose order is stored. The record is written again for each new one among them.
+const STORED_TAB_COUNT_MAX: usize = 128;
 
 /// An entry of the file row.
 #[derive(Debug)]
@@ -54,6 +56,8 @@ pub(crate) struct Catalog {
     buffer_ranks: BTreeMap<BufferId, Rank>,
     names: Counts,
     arrival_count: u64,
+    /// Whether a tab has arrived or moved since the order was last stored.
+    pub(crate) has_new_order: bool,
     /// The windows that this UI gives no tab.
     unlisted: BTreeSet<WindowId>,
 }
@@ -93,7 +97,15 @@ impl Catalog {
             self.window_ranks.insert(tab.window, rank);
             self.buffer_ranks.insert(tab.buffer, rank);
         }
+        self.has_new_order = true;
         Some(())
+    }
+
+    /// Returns the order of the documents' tabs, unless the next UI gets it from their ids.
+    pub(crate) fn order_to_store(&self) -> Option<Vec<WindowId>> {
+        let documents = self.tabs.iter().take_while(|tab| !tab.rank.is_output);
+        let order = Vec::from_iter(documents.take(STORED_TAB_COUNT_MAX).map(|tab| tab.window));
+        (!order.is_sorted()).then_some(order)
     }
 
     /// Follows the session.
@@ -127,6 +139,13 @@ impl Catalog {
         }
         // Known windows keep their tabs, and their places.
         arrivals.sort_unstable_by_key(|(arrival, window)| (arrival.is_none(), *window));
+        if self.arrival_count == 0 {
+            // The first tabs are those that the last UI has left.
+            let stored = state.top_row().and_then(|top| TAB_ORDER.get(top));
+            for window in stored.into_iter().flatten() {
+                self.add_tab(state, window, None);
+            }
+        }
         for (arrival, window) in arrivals {
             self.add_tab(state, window, arrival);
         }
@@ -157,6 +176,7 @@ impl Catalog {
             return;
         };
         self.arrival_count += 1;
+        self.has_new_order |= arrival.is_none();
         let arrival = arrival.unwrap_or(self.arrival_count);
         let rank = Rank { is_output, arrival };
         let name = String::from(last_component(state.shown_name(buffer)));
