@@ -248,21 +248,62 @@ fn a_mistake_in_a_helix_theme_is_skipped_with_a_warning() {
 }
 
 #[test]
-fn the_sides_of_a_conflict_and_the_primary_selection_stand_out_in_256_colours() {
-    for (name, expected) in [("dark", [22, 17]), ("light", [194, 189])] {
+fn backgrounds_behind_code_are_visible_but_subtle_in_256_colours_too() {
+    let row = |style| vec![style, "ui.row"];
+    let word = |style| vec![style, "ui.row", style, "ui.changed"];
+    // Each has its greatest contrast with the plain background. Whole rows must be the faintest.
+    let cases = [
+        (Mark::Plain, row("diff.plus"), 1.5),
+        (Mark::Plain, row("diff.minus"), 1.5),
+        (Mark::Plain, row("diff.delta"), 1.5),
+        (Mark::Plain, row("info"), 1.5),
+        (Mark::Plain, word("diff.plus"), 2.8),
+        (Mark::Plain, word("diff.minus"), 2.8),
+        (Mark::Plain, vec!["match.symbol"], 1.6),
+        (Mark::Noted(Tone::Match), vec![], 2.2),
+        (Mark::Selected, vec![], 2.2),
+        (Mark::Selected, vec!["ui.selection.primary"], 3.2),
+    ];
+    for name in ["dark", "light"] {
         let scheme = load(name, false, FILES).unwrap();
-        let ground = |mark, names: &[Rc<str>]| {
-            let role = Role {
-                mark,
-                ..Role::default()
+        for depth in [Depth::True, Depth::Indexed] {
+            let colours = |mark, names: &[&str]| {
+                let role = Role {
+                    mark,
+                    ..Role::default()
+                };
+                let names = Vec::from_iter(names.iter().copied().map(Rc::from));
+                let style = scheme.style(role, &names, depth);
+                [style.ink, style.ground].map(|colour| depth.shown(to_rgb(colour).unwrap()))
             };
-            rgb::nearest(to_rgb(scheme.style(role, names, Depth::Indexed).ground).unwrap())
-        };
-        let side = |style: &str| ground(Mark::Plain, &[style.into(), "ui.row".into()]);
-        assert_eq!(["diff.plus", "info"].map(side), expected);
-        let primary = ground(Mark::Selected, &["ui.selection.primary".into()]);
-        assert_ne!(primary, ground(Mark::Selected, &[]));
-        assert_ne!(primary, ground(Mark::Plain, &[]));
+            let [_, plain] = colours(Mark::Plain, &[]);
+
+            for (mark, names, contrast_max) in &cases {
+                let [ink, ground] = colours(*mark, names);
+                let case = format!("{name} {depth:?} {mark:?} {names:?}: {ground:?}");
+                assert_ne!(ground, plain, "{case}");
+                assert!(rgb::contrast(ground, plain) <= *contrast_max, "{case}");
+                assert!(rgb::contrast(ink, ground) >= 4.5, "{case}");
+                // A saturated colour has one channel that is less than half of another.
+                let least = ground.into_iter().min().unwrap();
+                let is_saturated = rgb::chroma(ground) > least;
+                assert!(depth == Depth::True || !is_saturated, "{case}");
+            }
+
+            let differ = |one: (Mark, &[&str]), other: (Mark, &[&str])| {
+                let [first, second] = [one, other].map(|(mark, names)| colours(mark, names));
+                assert_ne!(first, second, "{name} {depth:?} {one:?} {other:?}");
+            };
+            let added = row("diff.plus");
+            for other in [row("info"), row("diff.minus"), word("diff.plus")] {
+                differ((Mark::Plain, &added), (Mark::Plain, &other));
+            }
+            differ((Mark::Selected, &[]), (Mark::Noted(Tone::Match), &[]));
+            differ(
+                (Mark::Selected, &[]),
+                (Mark::Selected, &["ui.selection.primary"]),
+            );
+        }
     }
 }
 
@@ -380,27 +421,4 @@ mod help {
 #[test]
 fn a_dark_tint_becomes_grey_with_256_colours() {
     assert_eq!(rgb::nearest([0x00, 0x2b, 0x36]), 234);
-}
-
-#[test]
-fn changed_rows_are_legible_in_the_dark_theme_with_256_colours() {
-    let scheme = load("dark", false, Files::NONE).unwrap();
-    for side in ["diff.plus", "diff.minus"] {
-        for token in [None, Some("comment"), Some("keyword"), Some("string")] {
-            let names = [side, "ui.row"].into_iter().chain(token);
-            let names = Vec::from_iter(names.map(Rc::from));
-            let style = scheme.style(Role::default(), &names, Depth::Indexed);
-            let shown = |colour| Depth::Indexed.shown(to_rgb(colour).unwrap());
-            let contrast = rgb::contrast(shown(style.ink), shown(style.ground));
-            assert!(contrast >= 6.5, "{names:?}: {contrast}");
-        }
-        let names = [side, "ui.row", side, "ui.changed"].map(Rc::from);
-        let changed = scheme.style(Role::default(), &names, Depth::Indexed).ground;
-        let expected = if side == "diff.plus" {
-            [0, 0x87, 0]
-        } else {
-            [0x87, 0, 0]
-        };
-        assert_eq!(to_rgb(changed), Some(expected));
-    }
 }

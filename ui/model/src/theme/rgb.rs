@@ -31,8 +31,7 @@ pub(super) fn indexed(index: u8) -> Rgb {
 pub(super) fn nearest(rgb: Rgb) -> u8 {
     let [r, g, b] = rgb;
     // The cube has no dark tints.
-    let brightest = r.max(g).max(b);
-    let is_grey = brightest < 80 || brightest - r.min(g).min(b) <= GREY_RANGE_MAX;
+    let is_grey = r.max(g).max(b) < 80 || chroma(rgb) <= GREY_RANGE_MAX;
     let distance = |index: &u8| -> u32 {
         let channels = indexed(*index).into_iter().zip(rgb);
         channels.map(|(a, b)| u32::from(a.abs_diff(b)).pow(2)).sum()
@@ -78,24 +77,32 @@ pub(super) fn mix(from: Rgb, to: Rgb, percent: u16) -> Rgb {
     })
 }
 
-/// Returns the colour of xterm's cube that has a colour's hue and is closest to a background. A
-/// grey has none.
-pub(super) fn tint(colour: Rgb, background: Rgb) -> Option<Rgb> {
+/// Returns the difference between the greatest and the least channel, which is 0 for a grey.
+pub(super) fn chroma([r, g, b]: Rgb) -> u8 {
+    r.max(g).max(b) - r.min(g).min(b)
+}
+
+/// Returns the palest colour of xterm's cube that has a colour's hue. A grey has none.
+pub(super) fn pale_tint(colour: Rgb) -> Option<Rgb> {
     let [r, g, b] = colour;
-    let brightest = r.max(g).max(b);
-    let range = brightest - r.min(g).min(b);
-    let base = if is_light(background) { 4 } else { 0 };
-    let step = |value: u8| STEPS[base + usize::from(brightest - value < range / 3)];
+    let (brightest, range) = (r.max(g).max(b), chroma(colour));
+    let step = |value: u8| STEPS[4 + usize::from(brightest - value < range / 3)];
     (range > GREY_RANGE_MAX).then(|| colour.map(step))
 }
 
-/// Returns the next colour of xterm's cube with the same hue, if this is a [`tint`] of black.
-pub(super) fn brighter_tint(colour: Rgb) -> Option<Rgb> {
-    let [off, low, high] = [0, 1, 2].map(|index| STEPS[index]);
-    let is_tint = colour.contains(&off)
-        && colour.contains(&low)
-        && colour.iter().all(|value| [off, low].contains(value));
-    is_tint.then(|| colour.map(|value| if value == low { high } else { off }))
+/// Returns a grey in place of a dark tint that xterm's cube would make more vivid than it is. The
+/// cube's channels jump from 0 to 95, so that its dark colours are all saturated.
+pub(super) fn grey_for_dark_tint(colour: Rgb) -> Option<Rgb> {
+    let is_exaggerated = !is_light(colour) && chroma(indexed(nearest(colour))) > chroma(colour);
+    let [r, g, b] = colour.map(u16::from);
+    let luma = u8::try_from((2 * r + 5 * g + b) / 8).unwrap_or(u8::MAX);
+    is_exaggerated.then_some([luma; 3])
+}
+
+/// Returns the brightest colour of the same hue.
+pub(super) fn brightest(colour: Rgb) -> Rgb {
+    let most = u16::from(colour.into_iter().max().unwrap_or(0).max(1));
+    colour.map(|value| u8::try_from(u16::from(value) * 255 / most).unwrap_or(u8::MAX))
 }
 
 /// Returns `text` in steps towards black or white, whichever stands out more on `background`.

@@ -33,8 +33,6 @@ pub(crate) const PRIMARY_SELECTION: &str = "ui.selection.primary";
 pub(crate) const SHADED_ROW: &str = "ui.row";
 /// The share of the text colour in that shade.
 const SHADE_PERCENT: u16 = 16;
-/// The least contrast on a dark shade among 256 colours, where it cannot be faint.
-const TINT_CONTRAST: f64 = 6.5;
 /// The style of a comparison's changed words. Without a background, it deepens the row's shade.
 pub(crate) const CHANGED_WORD: &str = "ui.changed";
 const CHANGED_PERCENT: u16 = 25;
@@ -92,14 +90,9 @@ impl Scheme {
         let own = own.and_then(|name| literal_style(name).ok());
         let is_explicit = role.mark == Mark::Plain
             && own.is_some_and(|own| own.ink != Colour::Default && own.ground != Colour::Default);
-        let is_on_dark_tint = depth == Depth::Indexed
-            && self.contrast > 1.0
-            && names.iter().any(|name| &**name == SHADED_ROW)
-            && exact(style.ground).is_some_and(|ground| !rgb::is_light(ground));
         match role.surface {
             Surface::Track | Surface::Thumb => style,
             _ if is_explicit => style,
-            _ if is_on_dark_tint => readable(style, self.contrast.max(TINT_CONTRAST), depth),
             Surface::Body if !is_popup => readable(style, self.body_contrast, depth),
             _ => readable(style, self.contrast, depth),
         }
@@ -196,23 +189,39 @@ impl Scheme {
             && below.ground == self.text().ground
             && let Some((ground, ink)) = exact(below.ground).zip(exact(below.ink))
         {
-            // Among 256 colours, the nearest to any faint shade is a grey.
-            let tint = rgb::tint(ink, ground)
-                .filter(|_| depth == Depth::Indexed && below.ink != self.text().ink);
-            let shade = tint.unwrap_or_else(|| rgb::mix(ground, ink, SHADE_PERCENT));
-            if patch.background.is_none() && tint.is_some() && !rgb::is_light(ground) {
-                // These tints are strong, and text of their own hue is hard to read on them.
-                patch.foreground.get_or_insert(self.text().ink);
-            }
+            // Among 256 colours, the nearest to any faint shade is a grey. There are pale tints,
+            // but no dark ones, so on a dark background only the text keeps the colour.
+            let has_tint =
+                depth == Depth::Indexed && rgb::is_light(ground) && below.ink != self.text().ink;
+            let shade = match rgb::pale_tint(ink) {
+                Some(tint) if has_tint => tint,
+                _ => rgb::mix(ground, ink, SHADE_PERCENT),
+            };
             patch.background.get_or_insert(from_rgb(shade));
         }
         if name == CHANGED_WORD
             && let Some((ground, ink)) = exact(below.ground).zip(exact(below.ink))
         {
-            let deeper = rgb::brighter_tint(ground).filter(|_tint| depth == Depth::Indexed);
-            let shade = deeper.unwrap_or_else(|| rgb::mix(ground, ink, CHANGED_PERCENT));
+            let shade = rgb::mix(ground, ink, CHANGED_PERCENT);
             patch.background.get_or_insert(from_rgb(shade));
         }
+
+        let is_behind_text =
+            HIGHLIGHTS.contains(&name) || [SHADED_ROW, CHANGED_WORD].contains(&name);
+        if depth == Depth::Indexed
+            && is_behind_text
+            && let Some(tint) = patch.background.and_then(exact)
+            && let Some(grey) = rgb::grey_for_dark_tint(tint)
+        {
+            patch.background = Some(from_rgb(grey));
+            // A match would otherwise look like the selection.
+            if name == "match" {
+                patch
+                    .foreground
+                    .get_or_insert(from_rgb(rgb::brightest(tint)));
+            }
+        }
+
         if let Some((own, below)) = patch.background.and_then(exact).zip(exact(below.ground))
             && HIGHLIGHTS.contains(&name)
             && self.contrast > 1.0
