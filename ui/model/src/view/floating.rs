@@ -8,12 +8,14 @@ pub(crate) mod keys;
 pub(crate) mod message;
 pub(crate) mod question;
 pub(crate) mod secret;
+mod shortening;
 pub(crate) mod start;
 
 use apex_replica::protocol::highlight::StyledSpan;
 use unicode_segmentation::UnicodeSegmentation as _;
 use unicode_width::UnicodeWidthStr as _;
 
+use self::shortening::write_shortened;
 use super::grid::{Content, Grid, Looks};
 use crate::layout::Rect;
 use crate::layout::wrap::spelled;
@@ -22,6 +24,8 @@ use crate::theme::Role;
 const TAB: &str = "    ";
 /// The blank cells between columns.
 const GAP: u16 = 2;
+/// The widest detail for which a label is cut.
+const SHORT_DETAIL_WIDTH_MAX: u16 = 16;
 
 /// A row of a list.
 #[derive(Debug)]
@@ -254,22 +258,15 @@ fn list(grid: &mut Grid, area: Rect, rows: &[Row<'_>]) {
     let (labels, details) = column_widths(rows);
     let beside = area.width.saturating_sub(details.saturating_add(GAP));
     let column = labels.min(beside.max(area.width / 2));
-    let is_short = details > 0 && beside >= area.width / 2;
+    let is_short = (1..=SHORT_DETAIL_WIDTH_MAX).contains(&details) && beside >= area.width / 2;
     let width = if is_short { column } else { area.width };
     for (y, row) in (0..area.height).zip(rows) {
         let (role, area) = (row_role(grid, row.is_selected), line(area, y));
         grid.fill(area, role);
         let label = Rect { width, ..area };
-        // The end of a path tells more than its start.
-        let is_path = row.label.contains('/') && !row.label.contains(' ');
-        let rest = if width_of(row.label) > width && is_path {
-            let end = tail(row.label, width.saturating_sub(1));
-            write(grid, label, &format!("…{end}"), role, &[])
-        } else {
-            write(grid, label, row.label, role, &row.matches)
-        };
+        let rest = write_shortened(grid, label, row.label, role, &row.matches);
         let dim = grid.looks.over(role, "ui.popup.dim");
         let detail = area.indented(column.max(rest.x - area.x) + GAP);
-        write(grid, detail, row.detail, dim, &[]);
+        write_shortened(grid, detail, row.detail, dim, &[]);
     }
 }

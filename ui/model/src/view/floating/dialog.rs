@@ -6,15 +6,16 @@ use apex_replica::protocol::highlight::StyledSpan;
 use apex_replica::protocol::overlay::Location;
 
 use super::field::FieldView;
+use super::shortening::end_of_path;
 use super::{
-    Row, Styles, cells, frame, inside, line, list, row_role, sign, tail, width_of, write,
-    write_styled,
+    Row, Styles, cells, frame, inside, line, list, row_role, sign, width_of, write, write_styled,
 };
 use crate::layout::{Rect, Size};
 use crate::view::grid::Grid;
 
-/// From this screen width on, the preview is beside the list instead of below it.
-const SIDE_BY_SIDE_WIDTH: u16 = 120;
+/// From this screen width on, the preview is beside the list instead of below it. The list then
+/// still has room for a path and a line of code.
+const SIDE_BY_SIDE_WIDTH: u16 = 160;
 const PREVIEW_SCREEN_HEIGHT_MIN: u16 = 16;
 /// The line of input and its frame.
 const LINE_HEIGHT: u16 = 3;
@@ -56,7 +57,7 @@ impl Areas {
             let height = cells(row_count).saturating_add(LINE_HEIGHT);
             main.height = main.height.min(height).min(PLAIN_HEIGHT_MAX);
         } else if size.width >= SIDE_BY_SIDE_WIDTH {
-            preview = main.indented(size.width / 2);
+            preview = main.indented(size.width / 5 * 3);
             main.width -= preview.width;
         } else if size.height >= PREVIEW_SCREEN_HEIGHT_MIN {
             let height = main.height / 2 - 1;
@@ -111,7 +112,7 @@ pub(crate) fn preview(
     excerpt: Option<&Excerpt>,
     styles: &BTreeMap<u64, Vec<StyledSpan>>,
 ) {
-    let area = frame(grid, area, tail(path, inside(area).width), "");
+    let area = frame(grid, area, &end_of_path(path, inside(area).width), "");
     let Some(excerpt) = excerpt else { return };
     let [plain, selected] = [false, true].map(|is_selected| row_role(grid, is_selected));
     let lines = match &excerpt.lines {

@@ -1,10 +1,13 @@
 //! A picker's items, ranked a slice at a time so that a long list never delays a key.
 
+mod searched;
+
 use std::collections::BTreeSet;
 use std::ops::Range;
 
 use apex_replica::protocol::overlay::{Item, Location};
 
+use self::searched::Searched;
 use super::query::{Query, Score, is_path};
 use super::terms::{Fit, Terms};
 use crate::view::floating::Row;
@@ -49,6 +52,8 @@ pub(super) struct List {
     pub(super) has_own_order: bool,
     query: Query,
     text: String,
+    /// Only a live list has this, and its own query is empty.
+    searched: Option<Searched>,
     matches: BTreeSet<Rank>,
     ranked_count: usize,
     /// The item that the user moved to. It stays selected when better ones arrive.
@@ -74,6 +79,11 @@ impl List {
         self.matches.clear();
         self.ranked_count = 0;
         self.chosen = None;
+    }
+
+    /// Notes that a tool has found the items for a query, whose matches are then highlighted.
+    pub(super) fn highlight(&mut self, query: &str) {
+        self.searched.get_or_insert_with(|| Searched::new(query));
     }
 
     pub(super) const fn is_ranked(&self) -> bool {
@@ -300,11 +310,14 @@ impl List {
     }
 
     fn row(&self, rank: &Rank) -> Row<'_> {
-        let Item { label, detail, .. } = &self.items[rank.index];
+        let item = &self.items[rank.index];
         Row {
-            label,
-            detail,
-            matches: self.query.indices(label, rank.score),
+            label: &item.label,
+            detail: &item.detail,
+            matches: match &self.searched {
+                Some(searched) => searched.indices(item),
+                None => self.query.indices(&item.label, rank.score),
+            },
             is_selected: self.selected() == Some(rank.index),
         }
     }

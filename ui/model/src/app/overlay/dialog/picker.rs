@@ -115,6 +115,9 @@ impl Picker {
         if std::mem::replace(&mut self.listed_generation, generation) != generation {
             self.list = List::default();
         }
+        if self.options.is_live && !items.is_empty() {
+            self.list.highlight(&self.options.query);
+        }
         if items.iter().any(|item| item.location.is_some()) {
             self.shape = Shape::ListAndPreview;
         }

@@ -103,6 +103,12 @@ impl Pattern {
         })
     }
 
+    /// Reads a regular expression, or else plain text, and ignores case.
+    pub(crate) fn lenient(query: &str) -> Option<Self> {
+        let read = |syntax| Self::new(query, syntax, Switches::default()).ok();
+        read(Syntax::Grep).or_else(|| read(Syntax::Literal))
+    }
+
     /// Lets the user see and cancel the searches that have no bound.
     pub(super) fn reporting_to(self, progress: &Progress) -> Rc<Self> {
         let progress = progress.clone();
