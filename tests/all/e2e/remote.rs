@@ -180,7 +180,7 @@ fn a_forced_read_only_proxy_shows_a_session_and_allows_nothing_else() {
     let mut owner = Pty::apex(there, &["--name", "ann", text(&path)]);
     owner.wait_for("remark");
     let mut viewer = machines.screen(&["--ssh", "there", "--name", "eve"]);
-    viewer.wait_for("[ann in a.rs] [read-only]");
+    viewer.wait_for("[also here: ann in a.rs] [read-only]");
     viewer.wait("colours", |screen| {
         (screen.colour_of("remark")? != screen.colour_of("{}")?).then_some(())
     });

@@ -284,7 +284,8 @@ async fn prepare(context: &Context, request: Request) -> Result<Start, CliError>
     opening.complaint = words.into_iter().next();
     (opening.is_private, opening.waits) = (options.is_private, options.waits);
     (opening.keys, opening.snippets) = (keys, snippets);
-    (opening.inputs, opening.name) = (request.inputs, request.name.or_else(user_name));
+    opening.inputs = request.inputs;
+    opening.name = Some(request.name.unwrap_or_else(user_name));
     opening.switch = request.switch;
     opening.has_neighbours = context.other_sessions().next().is_some();
     opening.comparison = request.comparison;
@@ -369,11 +370,13 @@ async fn forget_arrived(
 }
 
 /// Returns the name that other UIs see, unless the user chooses one.
-fn user_name() -> Option<String> {
+fn user_name() -> String {
     let mut values = ["APEX_NAME", "USER", "LOGNAME"]
         .map(std::env::var)
         .into_iter();
-    values.find_map(|value| value.ok().filter(|name| !name.is_empty()))
+    let name = values.find_map(|value| value.ok().filter(|name| !name.is_empty()));
+    // A container often sets none of them.
+    name.unwrap_or_else(|| "user".into())
 }
 
 /// Returns what other parties see of this screen: the program, the machine and the terminal, as

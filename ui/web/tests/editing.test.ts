@@ -94,7 +94,7 @@ scenario("the three buttons, the chords and the system clipboard work", async (u
 
   const other = await find(tab, "other");
   await mouse.click(other.x, other.y, { button: "right" });
-  await choose(tab, "Open or find");
+  await choose(tab, "Open link or find word");
   await tab.waitFor("the other file");
 });
 

@@ -42,7 +42,7 @@ scenario("a picker's field filters during composition, and takes its result once
   const tab = await user.open("notes");
   await tab.waitFor("in notes");
   await command(tab, "Windows");
-  const field = tab.page.getByRole("combobox", { name: "Windows" });
+  const field = tab.page.getByRole("combobox", { name: "Switch file" });
   await field.waitFor();
 
   const ime = await tab.page.context().newCDPSession(tab.page);

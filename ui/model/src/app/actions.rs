@@ -76,7 +76,7 @@ const TABLE: &[(&str, &[Row])] = &[
             |ui, ws| ui.help.toggle(ws, &ui.bindings)).reserved()
             .label("Help", "manual, documentation, cheat sheet").menu("h", "Show").listed(MAIN),
         call("show-keys", "", "list the keys of the panel or comparison", show_keys)
-            .label("Keys here", "").menu(".", "Show").when("panel|comparison"),
+            .label("Keys of this panel", "shortcuts").menu(".", "Show").when("panel|comparison"),
         call(FILTER_ROWS, "", "find a row of the panel by typing a part of it",
             |ui, ws| ui.overlays.dialogs.show_rows(ws))
             .label("Filter rows", "find in list, type to filter").when("panel").hint("filter"),
@@ -113,8 +113,8 @@ const TABLE: &[(&str, &[Row])] = &[
             .label("Run text as command", "").menu("E ! | x", "Repeat and run"),
         ask("look", "F6, Alt-L", "open or search for the selection or word (B3)",
             |_, ws| on_selection(ws, |view, at| Invocation::Look { view, at }))
-            .label("Open or find", "go to file under cursor, open link").menu("l f", "Place")
-            .listed(CONTEXT).when("text|terminal|comparison"),
+            .label("Open link or find word", "go to file under cursor, follow link")
+            .menu("l f", "Place").listed(CONTEXT).when("text|terminal|comparison"),
         ask("answer-yes", "", "answer yes to the question that the menu has just replaced",
             |ui, ws| ui.overlays.protected.answer_from_menu(ws))
             .label("Answer yes", "").menu("Y", "").listed(&[]),
@@ -186,7 +186,7 @@ const TABLE: &[(&str, &[Row])] = &[
             .label("Go to line", "line number").menu("l l", "Place"),
         text("matching-bracket", "Ctrl-]", "go to the matching bracket", Edit::MatchingBracket)
             .spare("Ctrl-|")
-            .label("Matching bracket", "go to bracket, matching brace").menu("l m", "Place"),
+            .label("Go to matching bracket", "go to bracket, matching brace").menu("l m", "Place"),
         ask("jump-back", "Ctrl-O", "go back to before the last jump",
             |ui, ws| ui.jumps.go(ws, true))
             .spare("Ctrl-Alt--")
@@ -197,10 +197,10 @@ const TABLE: &[(&str, &[Row])] = &[
             .label("Go forward", "navigate forward, next location").menu("l B", "Place"),
         call("trust-question", "Alt-Shift-Y, Alt-Shift-N", "show the question about trust again",
             |ui, ws| ui.overlays.protected.asking.reopen_trust(ws)).reserved()
-            .label("Ask about trust again", "workspace trust"),
+            .label("Show the trust question again", "workspace trust"),
         ask("answer-question", "", "open the question of a tool or a program",
             |ui, ws| ui.overlays.protected.open_announced(ws))
-            .label("Answer a question", "").menu(", q", "Tools"),
+            .label("Show a waiting question", "answer, prompt").menu(", q", "Tools"),
         command("build", "Alt-B", "build the project", "Build")
             .spare("Ctrl-Shift-B")
             .label("Build", "make, compile, run build task, build project").menu("m", "Code"),
@@ -213,13 +213,14 @@ const TABLE: &[(&str, &[Row])] = &[
             .label("Previous problem", "previous error, previous diagnostic").menu("l p", "List"),
         call("buttons", "Alt-*", "press a tool's button or status text",
             |ui, ws| ui.overlays.dialogs.show_buttons(ws))
-            .label("Press a button", "code lens, codelens, click, status bar item")
+            .label("Code lenses and buttons",
+                "code lens, codelens, press a button, status bar item")
             .menu("l a", "List"),
     ]),
     ("Editing", &[
         submenu("edit-menu", "open the menu for editing", "Edit", "E", "More"),
         call("complete", "Ctrl-Space, Insert", "complete a word or file name", complete)
-            .label("Complete", "autocomplete, trigger suggest, intellisense, snippet")
+            .label("Show completions", "autocomplete, trigger suggest, intellisense, snippet")
             .when("text"),
         text("newline", "Enter, Shift-Enter", "insert a line break", Edit::Newline)
             .in_acme("Enter, Shift-Enter, Ctrl-J"),
@@ -308,22 +309,22 @@ const TABLE: &[(&str, &[Row])] = &[
             .label("Select line", "").menu("E l", "Select"),
         select("select-next", "Ctrl-D", "select the word, then add its next occurrence",
             cursors::add_next_occurrence)
-            .label("Add next occurrence",
+            .label("Select next occurrence",
                 "multi cursor, multiple cursors, add selection to next find match")
             .menu("E n", "Select"),
         select("skip-occurrence", "Alt-H D", "skip this occurrence",
             cursors::skip_occurrence),
         select("select-all-occurrences", "Alt-H A, Ctrl-Shift-L",
             "select all occurrences", cursors::select_occurrences)
-            .label("All occurrences", "select all occurrences, change all occurrences")
+            .label("Select all occurrences", "change all occurrences")
             .menu("E N", "Select"),
         select("split-into-lines", "Alt-H I", "split into lines", cursors::split_into_lines)
             .in_acme("Alt-H I, Alt-Shift-I")
-            .label("Select each line", "split selection into lines"),
+            .label("Split selection into lines", "select each line"),
         select("cursors-at-line-ends", "Alt-Shift-I", "put a cursor at the end of each line",
             |cx| Ok(cursors::split_into_lines(cx)?.transform(|it| Span::at(it.head).into())))
             .in_acme("")
-            .label("Cursor on each line", "add cursors to line ends, column selection"),
+            .label("Add cursors to line ends", "cursor on each line, column selection"),
         select("add-cursor-above", "Ctrl-Alt-Up, Ctrl-Shift-Up, Alt-H Up", "add a cursor above",
             |cx| cursors::add_on_next_line(cx, true)),
         select("add-cursor-below", "Ctrl-Alt-Down, Ctrl-Shift-Down, Alt-H Down",
@@ -412,11 +413,11 @@ const TABLE: &[(&str, &[Row])] = &[
             .label("Close", "close file, close tab, close editor, close buffer, kill terminal")
             .menu("c | F c", "More").listed(MAIN_TAB),
         command("close-others", "Alt-Shift-D", "close the other files that are saved", "Delothers")
-            .label("Close others", "close other editors, close other tabs")
+            .label("Close other files", "close others, close other editors, close other tabs")
             .menu("F C | C", "Close").listed(TAB),
         call("abort-wait", "Alt-H X", "make the program that waits for the file fail",
             |_, ws| awaited::abort_focused(ws))
-            .label("Abort waiting program", "").menu("F x", "Close"),
+            .label("Abort the waiting command", "cq, abort commit").menu("F x", "Close"),
         call("toggle-panel", "Alt-Shift-E", "show or hide the output panel",
             |ui, ws| ui.panel.toggle(ws)).in_terminal("Alt-Shift-E")
             .spare("Ctrl-J, Ctrl-Shift-U")
@@ -439,49 +440,52 @@ const TABLE: &[(&str, &[Row])] = &[
         ask("close-pane", "Alt-0", "close the pane, but not its file", |_, ws| panes::close(ws))
             .label("Close pane", "unsplit, close panel, close group").menu("w c | w q", "Split"),
         call("close-other-panes", "Alt-1", "keep only this pane", |_, ws| panes::close_others(ws))
-            .label("Only this pane", "unsplit all").menu("w o", "Split").when("split"),
+            .label("Close other panes", "unsplit all, only, wonly").menu("w o", "Split")
+            .when("split"),
         call("zoom-window", "Alt-F", "fill the screen with the pane, or stop (B3 on its box)",
             |_, ws| windows::grow_focused(ws, Button::Third)).in_terminal("Alt-Shift-F")
             .spare("Alt-Shift-F")
-            .label("Enlarge pane", "zoom, maximize, full screen, zen mode").menu("w z", "Size"),
+            .label("Maximize pane", "zoom, enlarge, full screen, zen mode").menu("w z", "Size"),
         call("wider", "Alt->", "make the pane wider",
             |_, ws| panes::resize_focused(ws, Axis::Right, true))
-            .label("Wider", "resize pane").menu("w >", "Size").when("split"),
+            .label("Make pane wider", "resize pane").menu("w >", "Size").when("split"),
         call("narrower", "Alt-<", "make the pane narrower",
             |_, ws| panes::resize_focused(ws, Axis::Right, false))
-            .label("Narrower", "resize pane").menu("w <", "Size").when("split"),
+            .label("Make pane narrower", "resize pane").menu("w <", "Size").when("split"),
         call("grow-window", "Alt-G, Alt-+", "make the pane taller (B1 on its box)",
             |_, ws| windows::grow_focused(ws, Button::First))
-            .label("Taller", "resize pane").menu("w +", "Size").when("split"),
+            .label("Make pane taller", "resize pane").menu("w +", "Size").when("split"),
         call("shrink-window", "Alt-Shift-G, Alt--", "make the pane shorter",
             |_, ws| panes::resize_focused(ws, Axis::Down, false))
-            .label("Shorter", "resize pane").menu("w -", "Size").when("split"),
+            .label("Make pane shorter", "resize pane").menu("w -", "Size").when("split"),
         call("maximize-window", "Alt-M", "maximize the window (B2 on its box)",
             |_, ws| windows::grow_focused(ws, Button::Second))
-            .label("Maximize window", ""),
+            .label("Make window fill its column", ""),
         command("split-window", "", "open a second window on the buffer", "Zerox")
-            .label("Second window on file", ""),
+            .label("Open another view of the file", "clone window"),
         command("new-column", "Alt-C", "add a column, or an empty pane on the right", "Newcol")
             .label("New column", ""),
         call("focus-tag", "F4, Alt-T", "switch between tag and body",
             |_, ws| { windows::tag_or_body(ws); Ok(()) })
             .label("Edit the title line", "go to the tag").menu("w t", "Go to"),
         call("focus-column-tag", "Alt-K", "go to the column's tag",
-            |_, ws| { windows::focus_column_tag(ws); Ok(()) }),
+            |_, ws| { windows::focus_column_tag(ws); Ok(()) })
+            .label("Edit the column's commands", ""),
         call("focus-top-row", "Alt-O", "go to the session's tag",
-            |_, ws| { ws.set_focus(ViewId::Top); Ok(()) }),
+            |_, ws| { ws.set_focus(ViewId::Top); Ok(()) })
+            .label("Edit the top row's commands", ""),
         call("focus-up", "Alt-Up", "go to the pane above",
             |_, ws| windows::focus_towards(ws, Direction::Up))
-            .label("Pane above", "focus").menu("w k", "Go to").when("split"),
+            .label("Go to pane above", "focus").menu("w k", "Go to").when("split"),
         call("focus-down", "Alt-Down", "go to the pane below",
             |_, ws| windows::focus_towards(ws, Direction::Down))
-            .label("Pane below", "focus").menu("w j", "Go to").when("split"),
+            .label("Go to pane below", "focus").menu("w j", "Go to").when("split"),
         call("focus-left", "Alt-Left", "go to the pane or file on the left",
             |_, ws| windows::focus_towards(ws, Direction::Left))
-            .label("Pane on the left", "focus").menu("w h", "Go to").when("split"),
+            .label("Go to left pane", "focus").menu("w h", "Go to").when("split"),
         call("focus-right", "Alt-Right", "go to the pane or file on the right",
             |_, ws| windows::focus_towards(ws, Direction::Right))
-            .label("Pane on the right", "focus").menu("w l", "Go to").when("split"),
+            .label("Go to right pane", "focus").menu("w l", "Go to").when("split"),
         call("move-window-up", "Alt-Shift-Up", "move the window up",
             |_, ws| windows::move_focused(ws, Direction::Up))
             .label("Move pane up", "").menu("w K", "Move").when("split"),
@@ -507,18 +511,18 @@ const TABLE: &[(&str, &[Row])] = &[
             .in_comparison("Alt-Shift-J", "[c"),
         call("take-change", "", "take the change from the other side",
             |ui, ws| take_changes(ws, &mut ui.editor, Taking::Selected))
-            .label("Take change", "diffget").menu("v t", "Change").when("comparison:editable")
-            .hint("take").in_comparison("Alt-T", "do"),
+            .label("Copy change to this side", "diffget, take change").menu("v t", "Change")
+            .when("comparison:editable").hint("take").in_comparison("Alt-T", "do"),
         call("give-change", "", "give the change to the other side",
             |ui, ws| take_changes(ws, &mut ui.editor, Taking::Give))
-            .label("Give change", "diffput").menu("v g", "Change")
+            .label("Copy change to other side", "diffput, give change").menu("v g", "Change")
             .when("comparison:both-editable").hint("give").in_comparison("Alt-G", "dp"),
         call("take-all-changes", "", "take all changes from the other side",
             |ui, ws| take_changes(ws, &mut ui.editor, Taking::All))
-            .label("Take all changes", "").menu("v T", "Change").when("comparison:editable")
-            .in_comparison("Alt-Shift-T", "dO"),
+            .label("Copy all to this side", "take all changes").menu("v T", "Change")
+            .when("comparison:editable").in_comparison("Alt-Shift-T", "dO"),
         call("other-side", "", "go to the other side", |_, ws| comparison::switch_side(ws))
-            .label("Other side", "").menu("v o", "Go to").when(COMPARING).hint("other side")
+            .label("Go to other side", "").menu("v o", "Go to").when(COMPARING).hint("other side")
             .in_comparison("Alt-O", "<C-w>w"),
         call("next-compared-file", "", "compare the next row of the list",
             |_, ws| comparison::step_file(ws, true))
@@ -540,23 +544,25 @@ const TABLE: &[(&str, &[Row])] = &[
         submenu("history-menu", "open the menu for the history", "History", "H", "More")
             .listed(&[Launcher]).icon("history"),
         ask("file-history", "Alt-H H", "list the file's earlier versions",
-            |_, ws| Ok(Some(Intent::Run(built_in(ws.command_view(), "History")))))
-            .label("File's versions", "local history, restore earlier version, undo tree")
-            .menu("H h", "History").when("file"),
+            |_, ws| Ok(Some(Intent::Run(built_in(view_for_history(ws), "History")))))
+            .label("Local history of the file", "versions, restore earlier version, undo tree")
+            .menu("H h", "History"),
         ask("project-history", "Alt-H Shift-H", "list changed and deleted files",
             |_, ws| Ok(Some(Intent::Run(built_in(ws.command_view(), "History since")))))
-            .label("Project's changes", "deleted files, restore project").menu("H p", "History"),
+            .label("Changed and deleted files", "project history, restore project")
+            .menu("H p", "History"),
         ask("project-timeline", "", "list what has happened to the project, to take it back",
             |_, ws| Ok(Some(Intent::Run(built_in(ws.command_view(), "History timeline")))))
-            .label("Timeline", "operation log, undo in project, roll back").menu("H t", "History"),
+            .label("Timeline of the project", "operation log, undo in project, roll back")
+            .menu("H t", "History"),
         call("mark-history", "Alt-H M", "name this moment",
             |ui, _| { ui.overlays.open_command_line("History mark "); Ok(()) })
-            .label("Name this moment", "put label, checkpoint").menu("H m", "History"),
+            .label("Add a named checkpoint", "put label, mark, snapshot").menu("H m", "History"),
         ask("forget-history", "", "erase the file's earlier versions",
             |_, ws| Ok(Some(Intent::Run(built_in(ws.command_view(), "History forget")))))
-            .label("Erase file's versions", "").when("file"),
+            .label("Erase the file's local history", "forget versions").when("file"),
         command("list-changes", "", "list recent edits by author", "Changes")
-            .label("Edits by author", "").menu("H a", "History"),
+            .label("Recent edits by author", "").menu("H a", "History"),
     ]),
     ("Settings and tools", &[
         submenu("settings-menu", "open the menu for settings", "Settings", ",", "More")
@@ -576,11 +582,13 @@ const TABLE: &[(&str, &[Row])] = &[
             .label("Permission requests", "").menu(", g", "Tools"),
         command("open-settings", "", "open settings.toml", "Settings")
             .spare("Ctrl-,")
-            .label("Edit settings", "preferences, configuration, options, config")
+            .label("Open settings file",
+                "edit settings, preferences, configuration, options, config")
             .menu(", s", "Files"),
         command("manage-tools", "", "find, install and remove tools", "Tools")
             .spare("Ctrl-Shift-X")
-            .label("Install tools", "extensions, plugins, packages, marketplace, catalogue")
+            .label("Tools and extensions",
+                "install tools, extensions, plugins, packages, marketplace, catalogue")
             .menu(", t", "Tools"),
         command("add-language-support", "", "install the package for this file's language",
             "Tools -offer")
@@ -604,14 +612,14 @@ const TABLE: &[(&str, &[Row])] = &[
             .label("Notices", "notifications, messages, event log").menu("n", "Show"),
         call("cancel-wait", "", "cancel what keys wait for, or resume typing (Shift-F2)",
             |_, _| miss("no keys are waiting"))
-            .label("Cancel waiting", ""),
+            .label("Stop waiting for a command", "cancel, resume typing"),
         call("execute-with-argument", "F7", "execute, passing the last selection (2-1 chord)",
             |ui, ws| ui.execute(ws, Some(ws.last_selection())))
-            .label("Run text with last selection", ""),
+            .label("Run text with the selection as argument", ""),
         call("allow-copy", "", "allow a program's request to set the clipboard",
             |ui, ws| ui.clipboard.accept_offer(ws))
             .in_acme("F9").in_terminal("Shift-F9").reserved()
-            .label("Allow a program to copy", ""),
+            .label("Let a program set the clipboard", ""),
         call("toggle-wrap", "Alt-H Z", "wrap long lines, or cut them and scroll sideways",
             |_, ws| scroll::sideways::toggle(ws))
             .label("Toggle word wrap", "soft wrap, line wrap").menu(", w", "View"),
@@ -620,8 +628,8 @@ const TABLE: &[(&str, &[Row])] = &[
             .label("Toggle vim keys", "vim mode, modal editing").menu(", v", "View"),
         ask("open-keys", "", "open keys.toml to change key bindings",
             |ui, ws| settings::open_keys(ws, &ui.startup.opening))
-            .label("Change keys",
-                "keyboard shortcuts, key bindings, keybindings, keymap, bind a key, remap")
+            .label("Edit key bindings",
+                "keyboard shortcuts, change keys, keybindings, keymap, bind a key, remap")
             .menu(", k", "Files"),
         call("context-menu", "", "open the context menu in a browser",
             |ui, ws| menu::open(ws, &ui.bindings, Subject::Contents, Opener::Key))
@@ -632,7 +640,7 @@ const TABLE: &[(&str, &[Row])] = &[
             .label("Download", "").when("browser file|panel").listed(BOTH_MENUS),
         call("suspend", "", "stop the UI and return to the shell, until fg",
             |_, ws| { ws.effects.push(Effect::Suspend); Ok(()) })
-            .label("Suspend", ""),
+            .label("Suspend to the shell", "background"),
         call("redraw", "Ctrl-L", "redraw the screen",
             |_, ws| { ws.effects.push(Effect::Redraw); Ok(()) }),
     ]),
@@ -652,7 +660,8 @@ const TABLE: &[(&str, &[Row])] = &[
             .menu("w N", "Terminals"),
         call("copy-mode", "", "search and copy a terminal's output",
             |ui, ws| ui.overlays.copy_mode.enter(ws)).in_terminal("Alt-Shift-C")
-            .label("Search output", "copy mode, scrollback").menu("V", "Terminal").when("terminal"),
+            .label("Search terminal", "copy mode, scrollback, output").menu("V", "Terminal")
+            .when("terminal"),
         call("scroll-page-up", "", "scroll up a page",
             |_, ws| { scroll::scroll_page(ws, ws.command_view(), false); Ok(()) })
             .in_terminal("Shift-PageUp")
@@ -670,7 +679,7 @@ const TABLE: &[(&str, &[Row])] = &[
             .label("Next shell prompt", "").when("terminal"),
         call("send-next-key", "", "send the next key to the program",
             |ui, ws| { ui.bindings.quote_next_key(ws); Ok(()) }).in_terminal("Shift-F12")
-            .label("Send next key", "").menu("K", "Terminal").when("terminal"),
+            .label("Send key to terminal", "quote next key").menu("K", "Terminal").when("terminal"),
     ]),
     ("Moving the cursor", &[
         motion("cursor-left", "Left", "move left", Motion::Left),
@@ -819,6 +828,26 @@ fn file_path(ws: &Workspace) -> Result<String> {
         }
         _ => miss("this window has no file; use it in the window of a saved file"),
     }
+}
+
+/// Returns the focused view, or the last used file if the focus is in a terminal, in output or in a
+/// tool's panel.
+fn view_for_history(ws: &Workspace) -> ViewId {
+    let is_file = |window| {
+        let buffer = ws.buffer(ViewId::Body(window));
+        buffer.is_some_and(|buffer| buffer.kind() == BufferKind::File)
+    };
+    let view = ws.command_view();
+
+    // `History` knows the file of a comparison, and of a row in one of apex's own lists.
+    let dock = ws.state().dock_of(view);
+    let has_file = view.window().is_some_and(is_file)
+        || ws.comparisons.side_of(view).is_some()
+        || dock.is_some_and(|dock| dock.tool.is_empty());
+    if has_file {
+        return view;
+    }
+    ws.recent.find(is_file).map_or(view, ViewId::Body)
 }
 
 fn show_keys(ui: &mut Router, ws: &mut Workspace) -> Result {

@@ -155,7 +155,7 @@ pub(crate) fn take_over(ws: &mut Workspace) -> Result {
         return fail(READ_ONLY);
     }
     if ws.session.is_leading() {
-        return miss("this UI already leads the session");
+        return miss("there is nothing to take over: you can already edit here");
     }
     ws.require_connection()?;
     ws.session.outbox.push(Client::take_over(false));

@@ -115,8 +115,9 @@ pub(crate) fn summary(ws: &Workspace, has_room: bool) -> Option<String> {
         Vec::from_iter(names).join(", "),
     ];
     let room = usize::from(ws.geometry.size.width) * 2 / 5;
-    let fitting = texts.into_iter().find(|text| text.width() <= room);
-    Some(fitting.unwrap_or_else(|| format!("{} UIs", others.len() + 1)))
+    let mut texts = texts.into_iter().map(|text| format!("also here: {text}"));
+    let fitting = texts.find(|text| text.width() <= room);
+    Some(fitting.unwrap_or_else(|| format!("{} more here", others.len())))
 }
 
 /// Describes another UI for the list that `Follow` shows.

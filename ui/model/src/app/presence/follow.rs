@@ -41,7 +41,7 @@ impl Follow {
             candidates.retain(|peer| peer.name.starts_with(name));
         }
         if others.is_empty() {
-            return fail("no other UI is connected to this session");
+            return fail("nobody else is connected to this session");
         }
         match candidates[..] {
             [only] => {
@@ -51,7 +51,7 @@ impl Follow {
             _ if name.is_empty() => return Ok(false),
             _ => {
                 let all = Vec::from_iter(others.iter().map(|peer| peer.name.as_str())).join(", ");
-                return fail(format!("no UI is named {name}; the others are {all}"));
+                return fail(format!("nobody here is named {name}; the others are {all}"));
             }
         }
         Ok(true)

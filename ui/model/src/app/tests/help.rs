@@ -142,7 +142,7 @@ fn the_palette_shows_toggles_and_asks_for_settings() {
         assert_eq!(world.setting("pairs"), Some(value));
     }
     world.act(0, "key Alt-P\ntype settings wrap");
-    assert!(world.screen_has("Settings: wrap") && world.screen_has("prose"));
+    assert!(world.screen_has("Settings: Word wrap") && world.screen_has("prose"));
     world.act(0, "key Enter");
     assert_eq!(world.setting("wrap"), Some("words"));
     for (typed, value) in [("72", Some("72")), ("x", Some("72")), ("", None)] {

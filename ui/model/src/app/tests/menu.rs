@@ -222,7 +222,7 @@ fn the_menu_is_grouped_and_shows_only_what_applies() {
     for shown in ["Find ", "Code ", "f Open file", "r Rename symbol", "Git…"] {
         assert!(text.contains(shown), "{shown}\n{text}");
     }
-    for hidden in ["Comparison", "Other tools", "more in", "Search output"] {
+    for hidden in ["Comparison", "Other tools", "more in", "Search terminal"] {
         assert!(!text.contains(hidden), "{hidden}\n{text}");
     }
     world.keys("g");
@@ -300,7 +300,7 @@ fn a_terminal_passes_ctrl_k_on_and_has_its_own_key_for_the_menu() {
     world.keys("Ctrl-K");
     assert!(!world.screen_has("Open file"));
     world.keys("Ctrl-]");
-    assert!(world.screen_has("Search output") && !world.screen_has("Rename symbol"));
+    assert!(world.screen_has("Search terminal") && !world.screen_has("Rename symbol"));
     world.keys("Ctrl-]");
     assert!(!world.screen_has("Open file") && world.uis[0].app.has_program());
     world.keys("Ctrl-] b Enter");

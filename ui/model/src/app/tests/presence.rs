@@ -115,7 +115,7 @@ fn a_cursor_and_a_selection_appear_with_a_name_after_the_text() {
     let mut room = Room::new("one |two\nthree\n", 1);
     assert_eq!(room.marked(1, "reverse"), "t ui1");
     assert!(room.screen(1).contains("one two  ui1\n"));
-    assert_eq!(room.world.status(0), "[ui2 in f]");
+    assert_eq!(room.world.status(0), "[also here: ui2 in f]");
     room.act(0, "key Shift-Right\nkey Shift-Right");
     assert_eq!(room.marked(1, "underline"), "tw");
     room.run(0, "Edit ,x/e/");
@@ -179,7 +179,7 @@ fn a_ui_that_is_alone_reports_nothing() {
     room.run(0, "Follow");
     assert_eq!(
         room.world.status(0),
-        "no other UI is connected to this session"
+        "nobody else is connected to this session"
     );
 }
 
@@ -215,7 +215,7 @@ fn follow_tracks_a_ui_across_files_and_scrolling_until_the_user_moves() {
 #[test]
 fn follow_completes_names_and_offers_a_list() {
     let mut room = Room::new("one |two\n", 2);
-    assert_eq!(room.world.status(0), "[ui2, ui3 in f]");
+    assert_eq!(room.world.status(0), "[also here: ui2, ui3 in f]");
     room.act(1, "key F8\ntype Follow u\nkey Tab\nkey Tab");
     let screen = room.screen(1);
     assert_eq!(screen.lines().last(), Some(" Follow ui   ui1 ui3"));
@@ -224,7 +224,7 @@ fn follow_completes_names_and_offers_a_list() {
     assert!(
         room.world
             .status(1)
-            .starts_with("no UI is named bob; the others are ui1, ui3")
+            .starts_with("nobody here is named bob; the others are ui1, ui3")
     );
     room.run(1, "Follow");
     room.act(1, "type ui3\nkey Enter");

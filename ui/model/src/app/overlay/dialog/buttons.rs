@@ -30,7 +30,7 @@ impl Dialogs {
             return miss("no tool has a button in this window or in the status row");
         }
 
-        self.show(ws, "Buttons", Shape::List, Owner::Lost)
+        self.show(ws, "Code lenses and buttons", Shape::List, Owner::Lost)
             .fill(entries);
         Ok(())
     }

@@ -1,5 +1,7 @@
 //! Entries that ask for their argument, and choices that are saved.
 
+use apex_replica::protocol::versions::VersionRequest;
+
 use super::*;
 
 impl World {
@@ -45,7 +47,7 @@ fn an_entry_that_changes_a_value_shows_it_and_takes_the_next_keys() {
         ("change line endings", "lf", "cr", "crlf"),
         ("change the tab width", "4", "3", "3"),
         ("change indentation", "4", "tabs", "tabs"),
-        ("change the language", "rust", "c", "c"),
+        ("change the file's language", "rust", "c", "c"),
         ("change the encoding", "utf-8", "utf-16le", "utf-16le"),
         ("change the encoding", "utf-8", "utf-8-bom", "utf-8-bom"),
     ] {
@@ -153,6 +155,39 @@ fn the_lists_of_settings_ask_for_a_value_and_have_those_of_tools() {
 
     // The project's value must not reach other projects.
     assert_eq!(world.uis[0].app.ws.session.setting("rulers"), None);
+}
+
+#[test]
+fn the_list_of_settings_has_labels_in_columns_and_finds_format_on_save() {
+    let mut world = equipped(100);
+    world.set("rulers", "40 60 80 100 120");
+    world.keys("Ctrl-K , ,");
+    let column = |label, help| {
+        let row = world.row_with(label);
+        row[..row.find(help).unwrap()].chars().count()
+    };
+    assert_eq!(
+        column("Rulers", "The col"),
+        column("Scroll margin", "The rows")
+    );
+
+    world.type_answer("save");
+    assert!(world.screen_has("┌ Format on save ─"));
+}
+
+#[test]
+fn the_history_of_the_last_file_is_offered_in_a_terminal() {
+    let mut world = equipped(100);
+    world.show_terminal();
+    world.keys("Ctrl-] Shift-H");
+    assert!(world.screen_has("h Local history of the file"));
+
+    world.keys("h");
+    let mut requests = world.uis[0].requests.iter();
+    let versions = Request::Versions(VersionRequest::List {
+        path: "/t/a.rs".into(),
+    });
+    assert!(requests.any(|(_, request)| *request == versions));
 }
 
 #[test]

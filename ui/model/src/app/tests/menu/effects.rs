@@ -60,8 +60,7 @@ fn every_row_changes_or_shows_something_or_says_what_it_has_done() {
 
         let label = row.label();
         let promises_question = label.starts_with("Change ") || label.ends_with('…');
-        let is_answered_here = row.tool.is_empty() && row.name() != "open-keys";
-        if promises_question && is_answered_here {
+        if promises_question && row.tool.is_empty() {
             assert!(world.screen_has("┌"), "{label} must ask");
         }
         if observe(&world) == before {
