@@ -1,5 +1,6 @@
 //! Overlays receive input before the windows, and are painted after them. [`stack`] orders them.
 
+mod answers;
 pub(super) mod assist;
 pub(super) mod canvas;
 mod copy_mode;

@@ -47,6 +47,7 @@ impl Calls<'_> {
         {
             let is_following = self.running.tasks.iter().any(Row::is_following)
                 && ws.state().follow_command(exec.buffer) == Some(&exec.text);
+            self.keys.overlays.assist.on_call(ws, call.tool, &exec.text);
             let mut row = Row::new(call, self.is_step(ws) && !is_following);
             if is_following {
                 row.interest = Interest::Following;

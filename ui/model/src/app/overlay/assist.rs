@@ -2,6 +2,7 @@
 //!
 //! Menus and popups appear at unpredictable times, so a key that edits or moves means the same with
 //! and without them, until the user selects a row. The exception is Tab, which accepts the first.
+//! Enter accepts only from a menu that has been drawn: typed ahead of that, it is a line break.
 
 mod insert;
 pub(crate) mod library;
@@ -12,7 +13,7 @@ mod stops;
 mod transform;
 mod words;
 
-use apex_replica::ids::{AttachmentId, GroupId, Millis, ViewId};
+use apex_replica::ids::{AttachmentId, BufferId, GroupId, Millis, Version, ViewId};
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::BufferKind;
 use apex_replica::protocol::overlay::{Resolution, Update};
@@ -22,8 +23,9 @@ use apex_replica::word::{is_name_symbol, is_word};
 
 use self::library::Library;
 use self::menu::{Candidate, Caret, Menu, Origin, shown};
-use self::popup::Popup;
+use self::popup::{Popup, add_note};
 use self::stops::Stops;
+use super::answers::Answers;
 use super::canvas::Canvas;
 use super::{Context, Overlay, Presence, Response, list_motion};
 use crate::app::editor::Editor;
@@ -42,6 +44,8 @@ use crate::view::floating::cursor::Space;
 use crate::view::grid::Grid;
 
 const AUTOMATIC_SETTING: &str = "completion.auto";
+/// The standard command that describes the text at the cursor.
+const HOVER_COMMAND: &str = "Hover";
 const ACCEPTED_COUNT_MAX: usize = 16;
 
 /// An inserted item whose extra edits may still arrive.
@@ -70,6 +74,8 @@ pub(crate) struct Assist {
     pub(crate) dismissal: Option<Intent>,
     menu: Option<Menu>,
     popup: Option<Popup>,
+    /// What other tools add to the popup of [`HOVER_COMMAND`], such as a debugger's value.
+    answers: Option<Answers>,
     colours: TextColours,
     stops: Option<Stops>,
     accepted: Vec<Accepted>,
@@ -81,6 +87,7 @@ impl Assist {
         if matches!(input.mouse_kind(), Some(MouseKind::Up(_))) {
             return false;
         }
+        self.answers = None;
         self.follow(cx.ws);
         let is_escape = bound == Some(&Input::Edit(Edit::Escape));
         // With vim keys, Esc is not an edit.
@@ -141,6 +148,7 @@ impl Assist {
             _ if !menu.is_active() => return false,
             (Some(_), _) | (_, Some(Input::Edit(Edit::Move(Motion::Up)))) => menu.move_by(ws, -1),
             (_, Some(Input::Edit(Edit::Move(Motion::Down)))) => menu.move_by(ws, 1),
+            (_, Some(Input::Edit(Edit::Newline))) if !menu.takes_enter(ws) => return false,
             (_, Some(Input::Edit(Edit::Newline | Edit::Tab))) => self.accept_row(ws, editor),
             _ => return false,
         }
@@ -155,7 +163,8 @@ impl Assist {
             Input::Edit(Edit::Tab) => {
                 is_active || self.stops.is_some() || menu.is_some() && self.is_tab_free(ws)
             }
-            Input::Edit(Edit::Newline | Edit::Move(Motion::Up | Motion::Down)) => is_active,
+            Input::Edit(Edit::Newline) => menu.is_some_and(|menu| menu.takes_enter(ws)),
+            Input::Edit(Edit::Move(Motion::Up | Motion::Down)) => is_active,
             _ => false,
         }
     }
@@ -399,6 +408,9 @@ impl Assist {
     fn follow(&mut self, ws: &Workspace) {
         self.menu.take_if(|menu| !menu.keep_up(ws));
         self.popup = self.popup.take().and_then(|popup| popup.follow(ws));
+        self.answers.take_if(|Answers { request, .. }| {
+            described(ws) != Some(((request.buffer, request.version), request.position))
+        });
         self.stops = self.stops.take().and_then(|stops| stops.follow(ws));
     }
 
@@ -410,6 +422,17 @@ impl Assist {
             menu.advance(ws);
         }
         self.menu.take_if(|menu| menu.is_fruitless()).is_some()
+    }
+
+    /// Notes a command that is sent to a tool. For [`HOVER_COMMAND`], the other tools are asked
+    /// too, as they are for the pointer.
+    pub(crate) fn on_call(&mut self, ws: &mut Workspace, tool: AttachmentId, command: &str) {
+        if command == HOVER_COMMAND
+            && !ws.session.is_acme()
+            && let Some((text, position)) = described(ws)
+        {
+            self.answers = Some(Answers::ask(ws, text, position, Some(tool)));
+        }
     }
 
     /// Shows a popup. One that no command has caused goes to every UI, and may be for another.
@@ -440,6 +463,10 @@ impl Assist {
                 .menu
                 .as_mut()?
                 .answer(ws, tool, request, items, is_incomplete),
+            Update::Hover(answer) => {
+                let answers = self.answers.as_mut()?;
+                answers.add(ws, tool, &answer, &mut self.colours);
+            }
             Update::Resolved(resolution) => self.resolve(ws, tool, resolution),
             Update::PopupCode(id, code) => {
                 let popup = self.popup.as_ref().filter(|_| shown == Some((tool, id)))?;
@@ -501,7 +528,13 @@ impl Assist {
     }
 
     fn is_visible(&self) -> bool {
-        self.popup.is_some() || self.menu.as_ref().is_some_and(Menu::is_visible)
+        self.popup.is_some()
+            || self.shown_answers().is_some()
+            || self.menu.as_ref().is_some_and(Menu::is_visible)
+    }
+
+    fn shown_answers(&self) -> Option<&Answers> {
+        self.answers.as_ref().filter(|answers| !answers.is_empty())
     }
 
     fn paint_cells(&self, ws: &Workspace, grid: &mut Grid) {
@@ -516,6 +549,9 @@ impl Assist {
                 shown::paint(menu, ws, grid, &mut space, self.is_tab_free(ws)),
             )
         });
+        if let Some(answers) = self.shown_answers() {
+            space.note(grid, &answers.contents(ws, "", &self.colours).note());
+        }
         if let Some(popup) = &self.popup {
             popup.paint(ws, grid, &mut space, self.colours.of(popup.text()));
         }
@@ -531,6 +567,10 @@ impl Assist {
         let menu = self.menu.as_ref().filter(|menu| menu.is_visible());
         if let Some(menu) = menu {
             shown::describe(menu, ws, sheet, cell, &self.colours, self.is_tab_free(ws));
+        }
+        if let Some(answers) = self.shown_answers() {
+            let contents = answers.contents(ws, "", &self.colours);
+            add_note(sheet, "answers", &contents.note(), cell);
         }
         if let Some(popup) = &self.popup {
             let styles = self.colours.of(popup.text());
@@ -568,6 +608,21 @@ impl Overlay for Assist {
 fn file(ws: &Workspace, view: ViewId) -> Option<&Buffer> {
     let buffer = ws.buffer(view)?;
     (buffer.kind() == BufferKind::File).then_some(buffer)
+}
+
+/// Returns the focused file, and the character at its cursor or else the end of the word before it.
+fn described(ws: &Workspace) -> Option<((BufferId, Version), u64)> {
+    let (id, buffer, shown) = ws.text(ws.focus?)?;
+    if buffer.kind() != BufferKind::File {
+        return None;
+    }
+
+    let cursor = shown.dot.q0;
+    let is_in_word = |q: &u64| buffer.text().char_at(*q).is_some_and(is_word);
+    let position = [cursor, cursor.saturating_sub(1)]
+        .into_iter()
+        .find(is_in_word);
+    Some(((id, buffer.version()), position.unwrap_or(cursor)))
 }
 
 /// Returns the cell that menus and popups are next to.

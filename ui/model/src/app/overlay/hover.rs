@@ -2,33 +2,29 @@
 //!
 //! It takes no input. Every key and click closes it, and then means what it would without it.
 
-use std::collections::BTreeMap;
-
 use apex_replica::ids::{AttachmentId, BufferId, Millis, Version};
 use apex_replica::model::decoration::Kind;
 use apex_replica::model::entry::BufferKind;
-use apex_replica::model::records;
-use apex_replica::protocol::highlight::StyledSpan;
-use apex_replica::protocol::overlay::{Event, HoverAnswer, HoverRequest, Update};
+use apex_replica::protocol::overlay::Update;
 use apex_replica::settings::BufferSettings;
 use apex_replica::sort::Sort as _;
 use apex_replica::text::{Span, Text};
 use apex_replica::word::is_word;
 
+use super::answers::Answers;
 use super::assist::popup::add_note;
 use super::canvas::Canvas;
 use super::{Context, Overlay, Presence, Response};
 use crate::app::tools;
-use crate::app::tools::highlighting::{TextColours, moved};
+use crate::app::tools::highlighting::TextColours;
 use crate::app::workspace::Workspace;
 use crate::input::Input;
 use crate::layout::Target;
-use crate::view::floating::cursor::{Note, Space};
+use crate::view::floating::cursor::Space;
 
 const SETTING: &str = "hover";
 /// Longer than the pointer takes to cross a word on its way elsewhere.
 const REST_MS: u64 = 400;
-const ROW_COUNT_MAX: u16 = 16;
 const DIAGNOSTIC_COUNT_MAX: usize = 5;
 /// How far a word reaches to each side of the pointer, in code points.
 const WORD_REACH_MAX: usize = 256;
@@ -66,17 +62,8 @@ struct Spot {
 #[derive(Debug)]
 struct Inquiry {
     spot: Spot,
-    request: u64,
     diagnostics: Vec<String>,
-    answers: BTreeMap<AttachmentId, HoverAnswer>,
-}
-
-/// The contents of the popup.
-#[derive(Default)]
-struct Contents {
-    text: String,
-    styles: Vec<StyledSpan>,
-    origins: Vec<String>,
+    answers: Answers,
 }
 
 impl Hover {
@@ -114,38 +101,15 @@ impl Hover {
         }
     }
 
-    /// Applies a tool's update, or returns it if it may be for another overlay.
-    pub(crate) fn on_update(
-        &mut self,
-        ws: &mut Workspace,
-        tool: AttachmentId,
-        update: Update,
-    ) -> Option<Update> {
-        match update {
-            Update::Hover(answer) => {
-                self.add_answer(ws, tool, answer);
-                None
+    /// Takes what a tool's update has for this popup. Other overlays may need the update too.
+    pub(crate) fn on_update(&mut self, ws: &mut Workspace, tool: AttachmentId, update: &Update) {
+        match (update, &mut self.state) {
+            (Update::Hover(answer), State::Asked(inquiry)) => {
+                inquiry.answers.add(ws, tool, answer, &mut self.colours);
             }
-            Update::Highlighted(request, ref blocks) => {
-                self.colours.receive(request, blocks);
-                Some(update)
-            }
-            other => Some(other),
+            (Update::Highlighted(request, blocks), _) => self.colours.receive(*request, blocks),
+            _ => {}
         }
-    }
-
-    fn add_answer(&mut self, ws: &mut Workspace, tool: AttachmentId, mut answer: HoverAnswer) {
-        let State::Asked(inquiry) = &mut self.state else {
-            return;
-        };
-        if answer.request != inquiry.request || answer.text.trim().is_empty() {
-            return;
-        }
-
-        let code = std::mem::take(&mut answer.code);
-        self.colours
-            .mark_for(ws, Some(inquiry.spot.buffer), &answer.text, code);
-        inquiry.answers.insert(tool, answer);
     }
 
     fn shown(&self) -> Option<&Inquiry> {
@@ -153,29 +117,6 @@ impl Hover {
             State::Asked(inquiry) if !inquiry.is_empty() => Some(inquiry),
             _ => None,
         }
-    }
-
-    fn contents(&self, ws: &Workspace, inquiry: &Inquiry) -> Contents {
-        let mut contents = Contents {
-            text: inquiry.diagnostics.join("\n"),
-            ..Contents::default()
-        };
-
-        for (tool, answer) in &inquiry.answers {
-            if !contents.text.is_empty() {
-                contents.text += "\n\n";
-            }
-            let start = contents.text.chars().count() as u64;
-            let styles = moved(self.colours.of(&answer.text), |q| start + q);
-            contents.text += answer.text.trim_end();
-            contents.styles.extend(styles);
-
-            let origin = tools::badge(ws, tools::name(ws, *tool));
-            if !origin.is_empty() {
-                contents.origins.push(origin);
-            }
-        }
-        contents
     }
 }
 
@@ -193,15 +134,9 @@ impl Overlay for Hover {
         let Some(inquiry) = self.shown() else {
             return;
         };
-        let contents = self.contents(ws, inquiry);
-        let note = Note {
-            origin: &contents.origins.join(", "),
-            text: &contents.text,
-            styles: &contents.styles,
-            row_count_max: ROW_COUNT_MAX,
-            prefers_above: true,
-            ..Note::default()
-        };
+        let diagnostics = inquiry.diagnostics.join("\n");
+        let contents = inquiry.answers.contents(ws, &diagnostics, &self.colours);
+        let note = contents.note();
 
         let (x, y) = inquiry.spot.cell;
         match canvas {
@@ -256,21 +191,10 @@ impl Spot {
 
 impl Inquiry {
     fn start(ws: &mut Workspace, spot: Spot) -> Self {
-        let request = HoverRequest {
-            id: ws.session.client.next_request().raw(),
-            buffer: spot.buffer,
-            version: spot.version,
-            position: spot.position,
-        };
-        for tool in tools::providers(ws, &records::HOVER_PROVIDER) {
-            tools::send(ws, tool, Event::Hover(request));
-        }
-
         Self {
             spot,
-            request: request.id,
             diagnostics: diagnostics(ws, spot),
-            answers: BTreeMap::new(),
+            answers: Answers::ask(ws, (spot.buffer, spot.version), spot.position, None),
         }
     }
 
@@ -281,10 +205,10 @@ impl Inquiry {
     /// Returns whether another spot is part of the text that the popup describes.
     fn covers(&self, other: Spot) -> bool {
         let has = |at: Span, spot: Spot| (at.q0..at.q1).contains(&spot.position);
-        let is_answered = |answer: &HoverAnswer| has(answer.at, self.spot) && has(answer.at, other);
+        let is_answered = |at: Span| has(at, self.spot) && has(at, other);
 
         other.buffer == self.spot.buffer
-            && (has(self.spot.word, other) || self.answers.values().any(is_answered))
+            && (has(self.spot.word, other) || self.answers.spans().any(is_answered))
     }
 }
 

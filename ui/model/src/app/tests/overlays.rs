@@ -193,7 +193,7 @@ fn a_macro_repeats_the_choice_in_a_picker_and_stops_at_a_prompt() {
 fn after_a_search_the_meaning_of_ctrl_n_waits_for_the_tool() {
     for (items, expected) in [
         (vec![], "fu a \n|"),
-        (vec![snippet("function")], "function| a b"),
+        (vec![snippet("function")], "fu\n| a b"),
     ] {
         let mut rig = Rig::new("|b a b");
         rig.world.keys("Ctrl-F b Esc f u Ctrl-N Enter");
@@ -228,6 +228,28 @@ fn tab_accepts_the_first_row_of_an_unrequested_menu_except_in_acme() {
         rig.act("type fu");
         rig.offer(snippet("function"));
         assert_eq!(rig.act("key Tab"), expected);
+    }
+}
+
+#[test]
+fn enter_accepts_only_a_row_that_is_drawn_as_selected() {
+    for (seen, typed_ahead, expected) in [
+        ("f u", "Enter", "fun fu\n|"),
+        ("f u Ctrl-Space", "Enter", "fun fun|"),
+        ("f u", "Ctrl-Space Enter", "fun fu\n|"),
+        ("f u n Backspace Ctrl-N", "Ctrl-N Enter", "fun fun|"),
+    ] {
+        let mut rig = Rig::new("fun |");
+        rig.world.keys(seen);
+        rig.world.pass(1000);
+        assert_eq!(rig.shows("Enter accepts"), expected == "fun fun|", "{seen}");
+
+        // No frame is painted between these.
+        let now = rig.world.now;
+        for name in typed_ahead.split(' ') {
+            rig.world.uis[0].app.update(now, Event::Input(key(name)));
+        }
+        assert_eq!(rig.act(""), expected, "{seen}, {typed_ahead}");
     }
 }
 

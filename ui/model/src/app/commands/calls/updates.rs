@@ -106,8 +106,8 @@ impl Calls<'_> {
             Update::CommandFinished(_) if self.running.awaits_tool() => return,
             _ => {}
         }
-        let left = hover.on_update(ws, tool, update);
-        if let Some(update) = left.and_then(|update| assist.on_update(ws, tool, update)) {
+        hover.on_update(ws, tool, &update);
+        if let Some(update) = assist.on_update(ws, tool, update) {
             dialogs.on_update(ws, tool, update, !self.keys.gate.is_empty());
             if dialogs.is_open() && !dialogs.is_waiting() {
                 self.running.move_on(true);

@@ -101,6 +101,23 @@ fn a_key_closes_the_popup_and_does_what_it_always_does() {
 }
 
 #[test]
+fn the_command_hover_asks_the_other_tools_about_the_word_at_the_cursor() {
+    let mut rig = Rig::with_hovers();
+    rig.world.keys("Ctrl-End Left");
+    let app = &mut rig.world.uis[0].app;
+    let other = SERVER;
+    (app.router.overlays.assist).on_call(&mut app.ws, other, "Hover");
+    let request = rig.rest()[0];
+    assert_eq!(request.position, 20);
+
+    rig.popup("its documentation", false);
+    rig.describe(request, Span::at(0), "a number");
+    assert!(rig.shows("a number") && rig.shows("its documentation"));
+    rig.world.keys("Esc");
+    assert!(!rig.shows("a number") && !rig.shows("its documentation"));
+}
+
+#[test]
 fn a_late_answer_is_not_shown_for_other_text() {
     let mut rig = Rig::with_hovers();
     rig.point_at("first");
