@@ -43,7 +43,11 @@ fn parse_lines(range: &str) -> Option<Range<usize>> {
 
 /// Proposes the formatted text, unless it is unchanged.
 async fn propose(call: &Call, buffer: &BufferInfo, run: &Run, output: Output) -> Result {
-    match run.outcome(&buffer.name, output) {
+    let name = match buffer.name.as_str() {
+        "" => "untitled",
+        name => name,
+    };
+    match run.outcome(name, output) {
         Outcome::Unchanged => Ok(()),
         Outcome::Formatted(text) => {
             let (buffer, base) = (buffer.id, buffer.version);

@@ -43,6 +43,9 @@ impl Run {
         let skip = |reason: &str| Err(Error::new(ErrorKind::Unsupported, reason));
         let value = |key: &str| desk::setting(&own_key("fmt", key)).unwrap_or_default();
         let file = buffer.settings()?;
+        if buffer.name.is_empty() && !file.contains_key("language") {
+            return skip("this window has no language yet; choose `Language` first");
+        }
         let Some(name) = file
             .get("language.formatter")
             .filter(|name| !name.is_empty())

@@ -132,6 +132,11 @@ fn what_a_formatter_complains_of_is_shown_with_the_name_of_the_file() {
     pty.keys(&format!("x  y{PUT}"));
     let path = home.files().join("gone/c.go");
     peer.wait_buffer(&path, |buffer| *buffer.text() == "x y".into());
+    // Nor does it need a file.
+    pty.keys("\x1bnnew  text\x1bxFmt\r");
+    pty.wait_for("this window has no language");
+    pty.keys("\x1bxLanguage go\r\x1bxFmt\r");
+    pty.wait_for("new text");
 }
 
 #[test]

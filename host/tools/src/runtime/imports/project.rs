@@ -61,10 +61,9 @@ impl Host for Guest {
             .settings()
             .map(|(key, value)| (key.to_owned(), value.to_owned()));
         let mut settings: BTreeMap<_, _> = stored.collect();
-        let path = path_of(buffer.name());
         // A dry run has no trust store, and must not depend on this machine's files.
         let is_live = self.identity.trust.is_some();
-        if is_live && buffer.kind() == BufferKind::File && path.is_absolute() {
+        if is_live && let Some(path) = file_of(self, buffer) {
             // The stored properties date from when the file was opened.
             settings.retain(|key, _| records::EDITORCONFIG.parameter(key).is_none());
             settings.extend(project::settings(&path));
@@ -272,11 +271,28 @@ pub(super) fn language_settings(languages: &Languages<'_>, name: &str) -> Vec<(S
 pub(super) fn program_directory(guest: &Guest, id: u64) -> Result<PathBuf> {
     let buffer = guest.readable(id)?;
     guest.check_any(Cap::Run)?;
-    let path = path_of(buffer.name());
-    if buffer.kind() != BufferKind::File || !path.is_absolute() {
+    let Some(path) = file_of(guest, buffer) else {
         return Err(Code::NotFound.error(format!("buffer {id} is not a file")));
-    }
+    };
     let mut directory = project::resolve(&path);
     directory.pop();
     Ok(directory)
+}
+
+/// Returns the path of a buffer's file, which need not exist.
+///
+/// Formatters find their parser and their style by the path. To them, an unnamed buffer with a
+/// language is therefore a new file in the user's directory.
+fn file_of(guest: &Guest, buffer: &Buffer) -> Option<PathBuf> {
+    if buffer.kind() != BufferKind::File {
+        return None;
+    }
+    if !buffer.name().is_empty() || !guest.identity.provides(ToolRole::Format) {
+        return Some(path_of(buffer.name())).filter(|path| path.is_absolute());
+    }
+
+    let extensions = BufferSettings::new(&guest.state, buffer).property(Property::Extensions)?;
+    let extension = extensions.split_whitespace().next()?;
+    let directory = guest.state.user_directory();
+    Some(path_of(&format!("{directory}untitled.{extension}")))
 }
