@@ -101,7 +101,11 @@ impl Painter<'_> {
         });
         let is_unsaved = buffer.is_some_and(is_dirty);
         let (handle, handle_role) = match (self.extras.options.has_status_row, is_unsaved) {
-            (true, true) => (file_row::UNSAVED, role),
+            (true, true) => (
+                file_row::UNSAVED,
+                self.grid.looks.over(role, "ui.path.file"),
+            ),
+            (true, false) if has_focus => (PANE_EDGE, self.grid.looks.over(role, "ui.path")),
             (true, false) => (PANE_EDGE, role),
             (false, true) => ("■", Role::plain(Surface::HandleModified)),
             (false, false) => ("□", Role::plain(Surface::Handle)),

@@ -140,7 +140,7 @@ fn taking_is_one_undo_step_and_opens_no_fold() {
     let original = world.text_of("/t/f");
     world.keys("Alt-T");
     world.expect_text("1 change");
-    world.expect_text("23 line 23 … 13 lines │ ▸ 23 line 23 … 13 lines");
+    world.expect_text("23 line 23 … 13 lines │▸ 23 line 23 … 13 lines");
     world.keys("Alt-T");
     assert!(world.status(0).contains("no change at the cursor"));
     world.keys("Ctrl-Z Alt-Shift-T");
@@ -155,7 +155,7 @@ fn folds_open_and_close_on_both_sides() {
     world.act(0, "press1 13 lines\nrelease1 line 23");
     world.expect_text("24 line 24 │ 24 line 24");
     world.keys("Alt-H f a");
-    world.expect_text("… 13 lines │ ▸ 23 line 23 … 13 lines");
+    world.expect_text("… 13 lines │▸ 23 line 23 … 13 lines");
     world.edit(0, "30c/other\\n/");
     world.expect_text("- 30 line 30 │+ 30 other");
 }

@@ -32,7 +32,7 @@ impl Rig {
     fn resize(&mut self, width: u16, height: u16) {
         for _ in 0..2 {
             let height = self.area().y + height + 1;
-            let width = width + 6;
+            let width = width + self.area().x;
             self.world.event(0, Event::Resize(Size { width, height }));
         }
         assert_eq!((self.area().width, self.area().height), (width, height));

@@ -144,7 +144,7 @@ fn a_tools_notice_names_the_tool_once() {
         };
         node.append_meta(op).unwrap();
         world.pass(1);
-        assert_eq!(world.status(0), format!("{shown} (Ctrl-K n: Notices)"));
+        assert_eq!(world.status(0), format!("▲ {shown} (Ctrl-K n: Notices)"));
         world.pass(30_000);
         assert_eq!(world.status(0), "");
     }
