@@ -350,7 +350,7 @@ fn a_hung_server_is_reported_and_its_late_answer_is_not_followed() {
     );
     ui.keys(F12);
     wait_text(DEFINITION, || received(home));
-    ui.wait_for("lsp has not answered Def");
+    ui.wait_for("lsp is not responding; its command Def");
     // Shift-F2 acknowledges that the definition was not reached.
     ui.keys("\x1b[1;2Qstill typing ");
     ui.wait_for("still typing one");

@@ -148,11 +148,7 @@ impl Calls<'_> {
     pub(crate) fn report_hung(&mut self, ws: &mut Workspace) -> Option<Invocation> {
         let call = self.running.take_hung(ws, self.keys.gate.has_presses())?;
         let gate = &mut self.keys.gate;
-        let cause = format!(
-            "{} has not answered {}",
-            call.command.tool,
-            call.command.name()
-        );
+        let cause = format!("the tool {} is not responding", call.command.tool);
         gate.queue.drop_steps();
         match call.if_hung {
             IfHung::Type(Some(key)) => {
@@ -161,7 +157,8 @@ impl Calls<'_> {
                 gate.queue.cause(vec![key.into()]);
             }
             _ => {
-                let text = format!("{cause}; it continues in the background");
+                let name = call.command.name();
+                let text = format!("{cause}; its command {name} continues in the background");
                 ws.error(&text);
                 // The keys that have waited can replace the message before it is painted.
                 if !gate.is_empty() {

@@ -112,7 +112,7 @@ fn a_hung_tools_keys_have_their_usual_meaning_until_it_answers() {
     rig.world.pass(4999);
     assert_eq!(rig.shown(), "|");
     rig.world.pass(1);
-    assert!(rig.world.status(0).starts_with("t has not answered Go"));
+    assert!(rig.world.status(0).contains("t is not responding"));
     assert_eq!(rig.keys("Enter"), "\na\nb\n|");
     assert_eq!(rig.world.status(0), "[t is hung]");
     rig.step(None, Step::Action("newline".into()));
