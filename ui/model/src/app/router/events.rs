@@ -9,6 +9,7 @@ use crate::app::events::Event;
 use crate::app::input::gate::CANCEL_KEY;
 use crate::app::input::pending::Turn;
 use crate::app::screen::hints::Hints;
+use crate::app::screen::links::PointedLink;
 use crate::app::sync::recovery;
 use crate::app::workspace::{Topic, Workspace};
 use crate::app::{editor, terminal, windows};
@@ -40,6 +41,7 @@ impl Router {
         match event {
             Event::Input(input) => {
                 self.lead.note_input();
+                self.link = PointedLink::default();
                 let result = self.accept(ws, input);
                 self.conclude(ws, result);
             }

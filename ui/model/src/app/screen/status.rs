@@ -71,7 +71,8 @@ pub(crate) fn line(
     };
     if let Some(mut status) = urgent_status(ws, advisor, warning, progress).or(focus.map(plain)) {
         if let Some(hint) = hint.filter(|_| !status.is_alarm) {
-            status.text = format!("{} | {hint}", status.text);
+            let separator = if status.text.is_empty() { "" } else { " | " };
+            status.text = format!("{}{separator}{hint}", status.text);
         }
         return status;
     }

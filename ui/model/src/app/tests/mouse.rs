@@ -219,7 +219,7 @@ fn looking_again_in_the_same_cell_finds_the_next_match() {
 fn a_location_is_underlined_under_the_pointer_where_ctrl_click_opens_it() {
     let mut world = panes::project(80, 25, &["in-a-file.rs:1"]);
     let (name, text) = (
-        "/t/+Errors".into(),
+        "/t/+Grep".into(),
         "see a.go:12:3: wrong\nand so on\n".into(),
     );
     world.propose(vec![Change::Append { name, text }]);
@@ -245,7 +245,7 @@ fn a_location_is_underlined_under_the_pointer_where_ctrl_click_opens_it() {
                 underlined.push(c);
             }
         }
-        assert_eq!(underlined, expected);
+        assert_eq!(underlined, expected, "{}", grid.to_text());
         assert_eq!(world.screen_has("Ctrl-click"), !expected.is_empty());
     }
 }
