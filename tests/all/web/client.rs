@@ -121,6 +121,13 @@ impl Link {
 }
 
 impl Login {
+    /// Sends the login's secrets to a path, with these `Host` and `Origin` lines.
+    pub(super) fn post(&self, path: &str, headers: &str) -> Response {
+        let headers = format!("{headers}Cookie: {}\r\n", self.cookie);
+        let body = format!("{{\"key\":\"{}\"}}", self.key);
+        request(&self.host, &format!("POST {path}"), &headers, &body)
+    }
+
     /// Asks for a WebSocket with these `Host` and `Origin` lines.
     pub(super) fn upgrade(&self, headers: &str) -> Response {
         self.upgrade_at("/ws", headers)

@@ -63,8 +63,34 @@ fn a_socket_needs_the_cookie_and_the_key_of_one_login() {
             ..login.clone()
         };
         assert_eq!(forged.refusal(), UNAUTHORIZED, "{cookie} {key}");
+        for path in ["/share", "/logout"] {
+            assert_eq!(forged.post(path, &own_headers(&login.host)).status, 401);
+        }
     }
     login.connect().0.ping();
+}
+
+#[test]
+fn a_page_shares_only_with_viewers_and_ends_only_its_own_login() {
+    let user = User::new();
+    let (owner, viewer) = (
+        user.start(&[]).log_in(),
+        user.start(&["--read-only"]).log_in(),
+    );
+    let own = own_headers(&owner.host);
+    for path in ["/share", "/logout"] {
+        let without_origin = format!("Host: {}\r\n", owner.host);
+        assert_eq!(owner.post(path, &without_origin).status, 403);
+    }
+    assert_eq!(viewer.post("/share", &own).status, 403);
+    assert_eq!(user.status()[0]["links"], json!([]));
+
+    assert_eq!(owner.post("/share", &own).status, 200);
+    assert_eq!(user.status()[0]["links"][0]["read_only"], json!(true));
+
+    assert_eq!(viewer.post("/logout", &own).status, 200);
+    assert_eq!(viewer.refusal(), UNAUTHORIZED);
+    owner.connect().0.ping();
 }
 
 #[test]

@@ -88,14 +88,17 @@ impl Gateway {
         secrets
     }
 
-    /// Admits a WebSocket that has both secrets of a login.
-    pub(crate) fn admit(&self, cookies: &[&str], key: &str) -> Result<Admission, Close> {
-        let grant = self
-            .credentials
+    /// Returns the access of the login that has this key and one of these cookies.
+    pub(crate) fn grant_of(&self, cookies: &[&str], key: &str) -> Option<Grant> {
+        self.credentials
             .borrow()
             .check(cookies, key, now())
-            .cloned();
-        let grant = grant.ok_or(Close::Unauthorized)?;
+            .cloned()
+    }
+
+    /// Admits a WebSocket that has both secrets of a login.
+    pub(crate) fn admit(&self, cookies: &[&str], key: &str) -> Result<Admission, Close> {
+        let grant = self.grant_of(cookies, key).ok_or(Close::Unauthorized)?;
         if self.count_sockets(|it| it.read_only == grant.read_only) >= SOCKET_COUNT_MAX {
             return Err(Close::TooManySockets);
         }

@@ -6,7 +6,7 @@ use std::time::Duration;
 pub(crate) const MESSAGE_LEN_MAX: usize = 1 << 20;
 /// The longest request head. Browsers send the cookies of every other server on the same host.
 pub(crate) const HEAD_LEN_MAX: usize = 128 << 10;
-/// The longest body of a login request.
+/// The longest body of a request.
 pub(crate) const BODY_LEN_MAX: usize = 1 << 10;
 
 /// The most connections that have not logged in. A further one closes the oldest, so that idle
@@ -25,6 +25,8 @@ pub(crate) const FAILURE_HISTORY_MAX: usize = 1024;
 
 /// The lifetime of a login.
 pub(crate) const LOGIN_SECONDS: u64 = 30 * 24 * 60 * 60;
+/// The time within which a link that a page has made must be used.
+pub(crate) const SHARED_LINK_SECONDS: u32 = 10 * 60;
 
 /// The time for a TLS handshake, for a request's head or body, and for a WebSocket's key.
 pub(crate) const REQUEST_TIME: Duration = Duration::from_secs(10);

@@ -3,6 +3,7 @@
 use std::cell::Cell;
 use std::net::IpAddr;
 
+use apex_gateway_control::LinkOptions;
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use http_body_util::{BodyExt as _, Full, Limited};
@@ -13,9 +14,9 @@ use ring::digest::{SHA1_FOR_LEGACY_USE_ONLY, digest};
 use serde::Deserialize;
 use tokio::time::timeout;
 
-use crate::credentials::{Refusal, Secrets};
+use crate::credentials::{Grant, Refusal, Secrets};
 use crate::gateway::Gateway;
-use crate::limits::{BODY_LEN_MAX, LOGIN_SECONDS, REQUEST_TIME};
+use crate::limits::{BODY_LEN_MAX, LOGIN_SECONDS, REQUEST_TIME, SHARED_LINK_SECONDS};
 use crate::relay::{Purpose, Upgrade};
 use crate::site::Origin;
 
@@ -45,9 +46,15 @@ const HEADERS: [(&str, &str); 8] = [
     ("cache-control", "no-cache"),
 ];
 
-#[derive(Deserialize)]
-struct LoginBody {
+/// The paths that take a [`Proof`].
+const POSTED_PATHS: [&str; 3] = ["/login", "/logout", "/share"];
+
+/// The secret that a page sends: a link's token to log in, and afterwards its login's key.
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Proof {
     token: String,
+    key: String,
 }
 
 /// Answers a request. If it opens a WebSocket, that is left in `upgrade`.
@@ -82,20 +89,23 @@ async fn route(
     let origin = single(headers, &header::ORIGIN).and_then(Origin::parse);
     // Browsers leave the origin out only when they load files.
     let path = request.uri().path();
-    let needs_origin = ["/login", "/ws"].contains(&path) || headers.contains_key(header::ORIGIN);
+    let is_posted = POSTED_PATHS.contains(&path);
+    let needs_origin = is_posted || path == "/ws" || headers.contains_key(header::ORIGIN);
     let origin = origin.filter(|origin| gateway.site.allows(origin, &own));
     if needs_origin && origin.is_none() {
         let text = "Foreign origin. Behind a reverse proxy, use `apex web start --url`.";
         return error(StatusCode::FORBIDDEN, text);
     }
     match (request.method(), path) {
-        (&Method::POST, "/login") => log_in(request, peer, &origin.unwrap_or(own), gateway).await,
+        (&Method::POST, _) if is_posted => {
+            post(request, peer, &origin.unwrap_or(own), gateway).await
+        }
         (&Method::GET, "/ws") => accept_websocket(&request, upgrade),
         (&Method::GET | &Method::HEAD, _) => asset(&request, gateway),
         _ => {
             let mut refusal = error(StatusCode::METHOD_NOT_ALLOWED, "Method not allowed.");
             let allowed = match path {
-                "/login" => "POST",
+                _ if is_posted => "POST",
                 "/ws" => "GET",
                 _ => "GET, HEAD",
             };
@@ -106,7 +116,7 @@ async fn route(
     }
 }
 
-async fn log_in(request: Request, peer: IpAddr, origin: &Origin, gateway: &Gateway) -> Response {
+async fn post(request: Request, peer: IpAddr, origin: &Origin, gateway: &Gateway) -> Response {
     let (head, body) = request.into_parts();
     let Ok(Ok(body)) = timeout(REQUEST_TIME, Limited::new(body, BODY_LEN_MAX).collect()).await
     else {
@@ -115,9 +125,61 @@ async fn log_in(request: Request, peer: IpAddr, origin: &Origin, gateway: &Gatew
             "The request is too long or too slow.",
         );
     };
-    let token = serde_json::from_slice(&body.to_bytes()).map(|body: LoginBody| body.token);
+    let proof: Proof = serde_json::from_slice(&body.to_bytes()).unwrap_or_default();
     let cookies: Vec<&str> = cookies(&head.headers).collect();
-    match gateway.log_in(&token.unwrap_or_default(), &cookies, peer) {
+    if head.uri.path() == "/login" {
+        return answer_login(
+            gateway.log_in(&proof.token, &cookies, peer),
+            origin,
+            gateway,
+        );
+    }
+
+    match (gateway.grant_of(&cookies, &proof.key), head.uri.path()) {
+        (Some(grant), "/share") => share(&grant, gateway),
+        (Some(grant), _) => log_out(&grant, gateway),
+        (None, _) => error(StatusCode::UNAUTHORIZED, "Your login has already ended."),
+    }
+}
+
+/// Makes a link for a viewer. Only `apex web start`, on the gateway's machine, gives more.
+fn share(grant: &Grant, gateway: &Gateway) -> Response {
+    if grant.read_only {
+        return error(StatusCode::FORBIDDEN, "A viewer cannot share the session.");
+    }
+
+    let options = LinkOptions {
+        read_only: true,
+        // `apex web status` then shows who has let the viewer in.
+        name: format!("{}-viewer", grant.name),
+        seconds: SHARED_LINK_SECONDS,
+        redirect_directory: None,
+    };
+    match gateway.add_link(options) {
+        Ok(link) => {
+            let body = serde_json::json!({
+                "id": link.id,
+                "link": link.link,
+                "seconds": SHARED_LINK_SECONDS,
+            });
+            let headers = [
+                (header::CONTENT_TYPE, "application/json"),
+                (header::CACHE_CONTROL, "no-store"),
+            ];
+            response(StatusCode::OK, &headers, body.to_string().into())
+        }
+        Err(reason) => error(StatusCode::CONFLICT, reason.to_string()),
+    }
+}
+
+fn log_out(grant: &Grant, gateway: &Gateway) -> Response {
+    // The login has ended even if its file cannot be written, which is then deleted.
+    gateway.revoke(Some(&grant.id)).ok();
+    response(StatusCode::OK, &[], Bytes::new())
+}
+
+fn answer_login(login: Result<Secrets, Refusal>, origin: &Origin, gateway: &Gateway) -> Response {
+    match login {
         Ok(secrets) => welcome(&secrets, origin, gateway),
         Err(Refusal::Invalid) => error(
             StatusCode::UNAUTHORIZED,
@@ -227,7 +289,7 @@ fn accepts(headers: &HeaderMap, encoding: &str) -> bool {
     weight_of(encoding).or_else(|| weight_of("*")) > Some(0.0)
 }
 
-fn error(status: StatusCode, text: &'static str) -> Response {
+fn error(status: StatusCode, text: impl Into<Bytes>) -> Response {
     response(
         status,
         &[(header::CONTENT_TYPE, "text/plain; charset=utf-8")],

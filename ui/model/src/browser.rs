@@ -35,6 +35,10 @@ pub enum BrowserEffect {
     Upload(FilePlace, Option<u32>),
     /// Download a file.
     Download(FilePlace),
+    /// Offer to make a link for a viewer.
+    Share,
+    /// Offer to end the browser's login.
+    LogOut,
 }
 
 /// A file or directory on the daemon's machine.

@@ -9,6 +9,7 @@ const MESSAGE_LEN_MAX = 8 << 10;
 /** The time to wait for the gateway's answer. */
 const CONNECT_MS = 15_000;
 const CLOSE_UNAUTHORIZED = 4401;
+const HTTP_UNAUTHORIZED = 401;
 
 /** The name under which each role's key is in localStorage. */
 const EDITOR_KEY = "apex.key";
@@ -94,6 +95,26 @@ export async function requireKey(): Promise<string> {
   return key;
 }
 
+/** A link for a viewer, which can be used once. */
+export interface SharedLink {
+  id: string;
+  link: string;
+  seconds: number;
+}
+
+export async function createViewersLink(): Promise<SharedLink> {
+  const response = await post("/share", { key: await requireKey() });
+  if (!response.ok) throw new Error(await response.text());
+  return (await response.json()) as SharedLink;
+}
+
+/** Ends this tab's login at the gateway, and so in the browser's other tabs too. */
+export async function logOut(): Promise<void> {
+  const response = await post("/logout", { key: await requireKey() });
+  const hasEnded = response.ok || response.status === HTTP_UNAUTHORIZED;
+  if (!hasEnded) throw new Error(await response.text());
+}
+
 /** Resolves when another tab logs in, or a link is pasted into this one. */
 export function nextLogin(): Promise<void> {
   return new Promise((resolve) => {
@@ -123,15 +144,7 @@ function takeToken(): string | null {
 async function logIn(): Promise<void> {
   token = takeToken() ?? token;
   if (token === null) return;
-  const request = {
-    method: "POST",
-    headers: { "Content-Type": "application/json" },
-    body: JSON.stringify({ token }),
-    signal: AbortSignal.timeout(CONNECT_MS),
-  };
-  const response = await fetch("/login", request).catch(() => {
-    throw new LoginError("cannot reach the gateway", false);
-  });
+  const response = await post("/login", { token });
   token = null;
   refusal = response.ok ? null : await response.text();
   if (!response.ok) return;
@@ -139,6 +152,18 @@ async function logIn(): Promise<void> {
   const role = readOnly ? VIEWER_KEY : EDITOR_KEY;
   store("localStorage", role, key);
   store("sessionStorage", TAB_ROLE, role);
+}
+
+function post(path: string, proof: { token: string } | { key: string }): Promise<Response> {
+  const request = {
+    method: "POST",
+    headers: { "Content-Type": "application/json" },
+    body: JSON.stringify(proof),
+    signal: AbortSignal.timeout(CONNECT_MS),
+  };
+  return fetch(path, request).catch(() => {
+    throw new LoginError("cannot reach the gateway", false);
+  });
 }
 
 function open(key: string, handlers: Handlers, query: string): Promise<Link> {

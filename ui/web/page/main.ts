@@ -1,5 +1,6 @@
 // The page's entry point. It connects the devices to the session, and the session to the screen.
 
+import { logOut, share } from "./access";
 import { Clipboard } from "./clipboard";
 import { Controls } from "./controls";
 import { watchFocus } from "./controls/focus";
@@ -92,7 +93,11 @@ function present(message: Presented): void {
 }
 
 function carryOut(effect: BrowserEffect): void {
-  if ("menu" in effect) {
+  if (effect === "share") {
+    void share();
+  } else if (effect === "logOut") {
+    void logOut(session);
+  } else if ("menu" in effect) {
     menu.show(...effect.menu);
   } else if ("download" in effect) {
     download(effect.download);

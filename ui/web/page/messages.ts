@@ -185,7 +185,9 @@ export interface FilePlace {
 export type BrowserEffect =
   | { menu: [groups: Button[][], isAtPointer: boolean] }
   | { upload: [place: FilePlace, drop: number | null] }
-  | { download: FilePlace };
+  | { download: FilePlace }
+  | "share"
+  | "logOut";
 
 export interface Ended {
   type: "ended";

@@ -1,9 +1,10 @@
 // The life of this UI: it joins the worker to the connection, and decides how the page ends.
 
 import { Connection } from "./connection";
+import { describe } from "./errors";
 import { Jobs } from "./jobs";
 import { Loading } from "./loading";
-import type { Link } from "./login";
+import { type Link, logOut } from "./login";
 import type { Ended, FromWorker, Input, Report, Reporter, SpoolNames, ToWorker } from "./messages";
 import { hasDownloads, offerDownload, offerForeignSpool, showBanner, showEnding } from "./notice";
 import { chooseSession, spoolNames, startOf } from "./tab";
@@ -47,6 +48,7 @@ export class Session {
   private isModelAtRisk = false;
   /** Whether the first attempt to connect has failed. Keys then have no target. */
   private hasFailed = false;
+  private isLoggingOut = false;
   private spool: SpoolNames | undefined;
   private readonly conditions = new Map<string, Report>();
 
@@ -93,6 +95,13 @@ export class Session {
 
   get isOpen(): boolean {
     return this.state === "online";
+  }
+
+  /** Leaves the session and then ends the login. Returns false if edits would be left behind. */
+  logOut(): boolean {
+    this.isLoggingOut = this.isSettled;
+    if (this.isLoggingOut) this.report("quit");
+    return this.isLoggingOut;
   }
 
   private readonly onOpen = (link: Link) => {
@@ -184,7 +193,9 @@ export class Session {
 
   private onEnded({ message, isError, nextSession }: Ended): void {
     if (nextSession !== null) chooseSession(nextSession);
-    if (isError) {
+    if (this.isLoggingOut) {
+      void this.endLogin(message);
+    } else if (isError) {
       this.end("apex has stopped", message);
     } else if (this.isStale) {
       this.stop();
@@ -193,6 +204,17 @@ export class Session {
       this.end("You have left the session", message || "It keeps running, with all its windows.");
     } else {
       this.beginSwitch();
+    }
+  }
+
+  private async endLogin(message: string): Promise<void> {
+    this.stop();
+    try {
+      await logOut();
+      showEnding("You have logged out", message || "The session keeps running.");
+    } catch (error) {
+      const advice = "Reload and try again, or run `apex web revoke`.";
+      showEnding("You are still logged in", `Cannot log out: ${describe(error)}.\n${advice}`);
     }
   }
 

@@ -1,7 +1,7 @@
-// Uploads and downloads. Each has a card with its progress, its questions and its result. A card
-// never takes the keyboard, so a key that is meant for a file cannot answer a question.
+// Uploads and downloads. Each has a card with its progress, its questions and its result.
 
-import { create, element, onPress } from "./dom";
+import { Card } from "./card";
+import { create, onPress } from "./dom";
 import { describe } from "./errors";
 import type { Sources } from "./file-sources";
 import type { FilePlace } from "./messages";
@@ -19,7 +19,7 @@ export function hasTransfers(): boolean {
 }
 
 export function upload(place: FilePlace, sources: Sources): void {
-  void new Card("upload").run(async (card, link) => {
+  void new TransferCard("upload").run(async (card, link) => {
     const directory = (await link.find(place)).directory.replace(/\/?$/, "/");
     const names: string[] = [];
     let answer = "";
@@ -50,7 +50,7 @@ export function upload(place: FilePlace, sources: Sources): void {
 }
 
 export function download(place: FilePlace): void {
-  void new Card("download").run(async (card, link) => {
+  void new TransferCard("download").run(async (card, link) => {
     const { path } = await link.find(place);
     const name = path.slice(path.lastIndexOf("/") + 1);
     card.begin(`Downloading ${name}`, name);
@@ -61,33 +61,30 @@ export function download(place: FilePlace): void {
   });
 }
 
-class Card {
-  private readonly element = element("transfers").appendChild(create("div"));
-  private readonly text = create("p");
+class TransferCard extends Card {
   private readonly bar = create("progress");
   private readonly cancel = create("button", "Cancel");
   private subject = "";
 
   constructor(private readonly verb: string) {
-    this.element.onmousedown = (event) => event.preventDefault();
+    super();
   }
 
   /** Shows the work until it ends, and then the text that it returns or its error. */
-  async run(work: (card: Card, link: TransferLink) => Promise<string>): Promise<void> {
+  async run(work: (card: TransferCard, link: TransferLink) => Promise<string>): Promise<void> {
     const link = new TransferLink();
     onPress(this.cancel, () => {
       link.close("cancelled");
-      this.element.remove();
+      this.close();
     });
     this.begin("Connecting…", "the file");
     runningCount++;
     try {
       await link.open();
       this.show(await work(this, link));
-      setTimeout(() => this.element.remove(), RESULT_MS);
+      setTimeout(this.close, RESULT_MS);
     } catch (error) {
-      this.cancel.textContent = "Close";
-      this.show(`Cannot ${this.verb} ${this.subject}: ${describe(error)}`, this.cancel);
+      this.tell(`Cannot ${this.verb} ${this.subject}: ${describe(error)}`);
     }
     runningCount--;
     link.close("finished");
@@ -103,22 +100,4 @@ class Card {
   readonly advance = (fraction: number) => {
     this.bar.value = fraction;
   };
-
-  ask(question: string, ...answers: string[]): Promise<string> {
-    return new Promise((resolve) => {
-      const buttons = answers.map((answer) => {
-        const button = create("button", answer);
-        onPress(button, () => {
-          resolve(answer);
-        });
-        return button;
-      });
-      this.show(question, ...buttons);
-    });
-  }
-
-  private show(text: string, ...controls: HTMLElement[]): void {
-    this.text.textContent = text;
-    this.element.replaceChildren(this.text, ...controls);
-  }
 }

@@ -1,7 +1,7 @@
 // Editing with the keyboard, the mouse and fingers.
 
 import assert from "node:assert/strict";
-import { choose, command, find, pointAt, type Position } from "./gestures.ts";
+import { button, choose, command, find, pointAt, type Position } from "./gestures.ts";
 import { scenario, until } from "./harness.ts";
 
 scenario("the keyboard types, completes, composes, saves and reaches a terminal", async (user) => {
@@ -32,6 +32,10 @@ scenario("the keyboard types, completes, composes, saves and reaches a terminal"
   await command(tab, "Term");
   await tab.type("echo $((6 * 7))th\n");
   await tab.waitFor("42th");
+
+  await button(tab.page, "Show/hide terminal").click();
+  await button(tab.page, "New terminal").click();
+  await tab.page.getByRole("tab", { name: "Terminal 2" }).waitFor();
 });
 
 scenario("vim keys edit, and use the system clipboard", async (user) => {

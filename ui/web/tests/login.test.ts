@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { settle } from "./gestures.ts";
+import { button, choose, settle } from "./gestures.ts";
 import { scenario, until } from "./harness.ts";
 
 scenario("a link logs in once, and leaves no token behind", async (user) => {
@@ -71,10 +71,15 @@ scenario("a revoked page keeps its edits until a new link logs it in again", asy
   );
 });
 
-scenario("a viewer's link shows the session, and does not log the owner out", async (user) => {
+scenario("a shared link shows the session, and only the menu logs its owner out", async (user) => {
   user.write("a.txt", "text\n");
   const owner = await user.open("a.txt");
-  const viewer = await user.visit(await user.link("--read-only"));
+  await owner.waitFor("text");
+  await button(owner.page, "Menu").click();
+  await choose(owner, "Share…");
+  await button(owner.page, "Create link").click();
+  const link = await owner.page.locator("#transfers code").innerText();
+  const viewer = await user.visit(await user.network.route(link));
   await viewer.waitFor("text");
   await viewer.type("x");
   await viewer.waitFor("read-only");
@@ -83,4 +88,15 @@ scenario("a viewer's link shows the session, and does not log the owner out", as
   await owner.type("own ");
   await viewer.waitFor("own text");
   assert.equal(await user.apex("cat", "a.txt"), "own text\n");
+
+  for (const [tab, press] of [
+    [viewer, () => button(viewer.page, "Log out…").click()],
+    [owner, () => owner.press("Control+k", "Shift+Q")],
+  ] as const) {
+    await press();
+    await button(tab.page, "Log out").click();
+    await tab.waitForMessage("You have logged out");
+  }
+  await owner.page.reload();
+  await owner.waitForMessage("Your login has ended");
 });

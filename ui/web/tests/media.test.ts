@@ -28,8 +28,8 @@ scenario("a picture is shown, also to viewers, and typing cannot damage it", asy
 
 scenario("a preview opens from a button, and its links lead within the project", async (user) => {
   await user.run("git", "init", "-q");
-  user.write("docs/b c.md", "the linked file\n");
-  user.write("a.md", "[inside](docs/b%20c.md#top) [outside](../secret)\n");
+  user.write("docs/b c.md", `${"\n".repeat(200)}# End\nthe linked file\n`);
+  user.write("a.md", "[inside](docs/b%20c.md#end) [outside](../secret)\n");
   const tab = await user.open("a.md");
   await tab.page.getByRole("button", { name: "Preview" }).click();
   const preview = tab.page.frameLocator("#media iframe");

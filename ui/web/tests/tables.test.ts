@@ -88,7 +88,7 @@ scenario("a finger ticks the boxes of a table", async (user) => {
   await checkAccessibility(tab);
 });
 
-scenario("the mouse drags a file into a folder, and a tab to another place", async (user) => {
+scenario("the mouse drags tabs and files among themselves and onto a pane", async (user) => {
   await user.run("git", "init", "-q");
   for (const name of ["a.md", "b.rs", "lib/c"]) user.write(name, `text of ${name}\n`);
   await user.addTool("tree");
@@ -103,6 +103,12 @@ scenario("the mouse drags a file into a folder, and a tab to another place", asy
   await button(page, "File tree").click();
   const row = (name: string) => page.getByRole("treeitem", { name });
   await row("a.md").locator(".codicon-markdown").waitFor();
+  await row("a.md").hover();
+  await page.mouse.down();
+  await page.mouse.move(800, 300, { steps: 4 });
+  await page.locator(".drop-zone[data-takes-drop]").waitFor();
+  await page.mouse.up();
+  await page.locator("#screen", { hasText: "text of a.md" }).waitFor();
   await row("b.rs").dragTo(row("lib"), { steps: 4 });
   await page.getByText("Move b.rs into lib/?").waitFor();
   // The answers become controls once the question has been visible.

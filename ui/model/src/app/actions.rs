@@ -29,7 +29,7 @@ use super::sync::awaited;
 use super::tools::questions;
 use crate::app::bindings::window_keys::{CLOSE_PANEL, FILTER_ROWS};
 use crate::app::browser::menu::{self, Opener, Subject};
-use crate::app::browser::transfer;
+use crate::app::browser::{access, transfer};
 use crate::app::comparison::actions::{self as comparison, Taking};
 use crate::app::comparison::take_changes;
 use crate::app::editor::folding;
@@ -638,6 +638,11 @@ const TABLE: &[(&str, &[Row])] = &[
             .label("Upload files…", "").when("browser").listed(BOTH_MENUS),
         call("download", "", "download the file in a browser", |_, ws| transfer::download(ws))
             .label("Download", "").when("browser file|panel").listed(BOTH_MENUS),
+        call("share", "", "make a link with which someone can watch, in a browser",
+            |_, ws| access::share(ws))
+            .label("Share…", "invite, read-only link, viewer").menu("W", "More").when("browser"),
+        call("log-out", "", "end the browser's login", |_, ws| access::log_out(ws))
+            .label("Log out…", "sign out").menu("Q", "More").when("browser"),
         call("suspend", "", "stop the UI and return to the shell, until fg",
             |_, ws| { ws.effects.push(Effect::Suspend); Ok(()) })
             .label("Suspend to the shell", "background"),

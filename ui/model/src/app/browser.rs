@@ -1,5 +1,6 @@
-//! The browser's controls, context menus and file transfers.
+//! The browser's controls, context menus, file transfers and logins.
 
+pub(super) mod access;
 pub(super) mod bars;
 mod buttons;
 mod lists;

@@ -123,6 +123,11 @@ fn top(offers: Offers<'_>, sheet: &mut Sheet<'_>, row: &[Segment]) {
         .listed_in(Place::Toolbar)
         .filter(|row| row.applies(ws));
     toolbar.extend(rows.filter_map(|row| offers.button_with_key(row)));
+    // A viewer has no menu.
+    if ws.session.is_viewer() {
+        let log_out = Control::run(Command::action("log-out"));
+        toolbar.push(Button::new("Log out…", log_out).only_icon("sign-out"));
+    }
     sheet.add_bar("project", None, "Project", start);
     let bar = Part::Bar {
         area: None,

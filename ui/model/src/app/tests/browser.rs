@@ -262,6 +262,6 @@ fn a_viewer_has_controls_only_for_looking() {
     let buttons = world.buttons(1).into_iter();
     let usable = buttons.filter(|it| it.control.is_some() || it.can_close);
     let usable = usable.map(|it| (it.label, it.can_close));
-    let expected = [("f".to_owned(), false)];
+    let expected = ["f", "Log out…"].map(|label| (label.to_owned(), false));
     assert_eq!(Vec::from_iter(usable), expected);
 }
