@@ -314,7 +314,7 @@ impl Workspace {
             .iter()
             .any(|it| self.geometry.visible.window(*it).is_none());
         decor.revision += self.comparisons.revision;
-        decor.comparing(self.comparisons.decor(self.node(), side, is_inline))
+        decor.comparing(self.comparisons.decor(sources, side, is_inline))
     }
 
     /// Closes folds, in a comparison on both sides.

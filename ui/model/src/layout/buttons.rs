@@ -38,12 +38,18 @@ pub(crate) fn in_row<'a>(
         }
         _ => return Vec::new(),
     };
-    if decor.layers(kinds).next().is_none() {
-        return Vec::new();
-    }
+    let (buttons, start) = match decor.compared {
+        // An indentation would be that of a line below the old ones.
+        Some(compared) if line.is_some() => (compared.buttons_at(row.start).unwrap_or_default(), 0),
+        _ if decor.layers(kinds).next().is_none() => return Vec::new(),
+        _ => (
+            Vec::from_iter(decor.texts(kinds, line_at(text, row.start))),
+            start,
+        ),
+    };
 
     let (mut placed, mut rest) = (Vec::new(), cells.indented(start));
-    for (item, content) in decor.texts(kinds, line_at(text, row.start)) {
+    for (item, content) in buttons {
         let text = format!("[{}]", content.text);
         let last = virtual_glyphs(&text, 1).last();
         let whole_width = last.map_or(0, |glyph| glyph.column + glyph.width);

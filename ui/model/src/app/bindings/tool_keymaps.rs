@@ -204,6 +204,10 @@ impl ToolKeymaps {
             Scope::Output(name) if ws.state().is_field(view) => {
                 buffer.name().strip_suffix(FIELD_SUFFIX) == Some(name.as_str())
             }
+            Scope::Output(name) if is_compared_file(ws, view) => {
+                let description = comparison.as_ref().map(|own| &own.description);
+                description.is_some_and(|own| own.name == *name)
+            }
             Scope::Output(name) => {
                 name == buffer.name() && (is_panel || is_output_of(ws, buffer, map.tool))
             }
@@ -244,6 +248,7 @@ impl ToolKeymaps {
                 Scope::Vim(_) if is_modal => return None,
                 Scope::Vim(_) => has_commands || !is_hung,
                 _ if vim == Some(Mode::Operator) => return None,
+                Scope::Output(_) if is_compared_file(ws, view) && !self.are_listed => return None,
                 // Beside a caret, a key that types is a tool's only where it can edit with it.
                 Scope::Output(_) => is_list || self.are_listed,
                 Scope::Window(_) if !map.is_for_users_text(ws) || is_read_only() => {
@@ -466,6 +471,13 @@ impl ToolKeymap {
         };
         covers(&self.published.readable) && covers(&self.published.bindable)
     }
+}
+
+/// Returns whether a view is a side of a comparison that shows a file. The keys of the comparison's
+/// owner apply there only while they are listed.
+fn is_compared_file(ws: &Workspace, view: ViewId) -> bool {
+    let is_file = |buffer: &Buffer| buffer.kind() == BufferKind::File;
+    ws.comparisons.side_of(view).is_some() && ws.buffer(view).is_some_and(is_file)
 }
 
 /// Returns whether a buffer is a tool's own output. An empty one bears no sign of its author, so it

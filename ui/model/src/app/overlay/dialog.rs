@@ -596,7 +596,7 @@ impl Dialogs {
                 rows::select(ws, view, row);
             }
             Some(Target::Run(command)) => return Ok(Some(Intent::RunAsIs(command.clone()))),
-            Some(Target::Button(button)) => return Ok(Some(Intent::RunAsIs(button.press(ws)?))),
+            Some(Target::Button(button)) => return Ok(Some(Intent::RunAsIs(button.choose(ws)?))),
             Some(Target::Session(name)) => {
                 ws.require_connection()?;
                 self.switch_to(ws, name);

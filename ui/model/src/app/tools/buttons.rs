@@ -13,8 +13,11 @@ use apex_replica::text::Span;
 
 use crate::app::failure::{Failure, Result, fail, miss};
 use crate::app::tools;
+use crate::app::windows::scroll::{Reveal, reveal};
+use crate::app::windows::sides::Sides;
 use crate::app::workspace::Workspace;
 use crate::input::{Button, Mouse, MouseKind};
+use crate::layout::differences::BEFORE;
 use crate::layout::folds::line_at;
 use crate::layout::{Rect, Target, buttons};
 
@@ -66,7 +69,8 @@ impl ToolButton {
         let Target::Text(view @ ViewId::Body(_)) = ws.geometry.target(mouse.x, mouse.y) else {
             return None;
         };
-        if !is_plain_click || items(ws, view).next().is_none() {
+        let holder = holder(ws, view);
+        if !is_plain_click || items(ws, holder).next().is_none() {
             return None;
         }
 
@@ -86,8 +90,32 @@ impl ToolButton {
             y += 1;
         });
         let hit = hit?.item;
-        let (tool, item) = items(ws, view).find(|(_, item)| std::ptr::eq(*item, hit))?;
-        Self::new(ws, view, tool, item)
+        let (tool, item) = items(ws, holder).find(|(_, item)| std::ptr::eq(*item, hit))?;
+        Self::new(ws, holder, tool, item)
+    }
+
+    /// Like [`Self::press`] from a list, which also has buttons that are not on the screen.
+    pub(crate) fn choose(&self, ws: &mut Workspace) -> Result<Invocation> {
+        let invocation = self.press(ws)?;
+        if let Some((view, q)) = self.place(ws) {
+            reveal(ws, view, q, Reveal::Quarter);
+        }
+        Ok(invocation)
+    }
+
+    /// Returns the view that shows it, and its position there.
+    fn place(&self, ws: &Workspace) -> Option<(ViewId, u64)> {
+        let q = self.start.exact(ws.node())?.q0;
+        let Some(sides) = Sides::of(ws).filter(|sides| sides.views[BEFORE] == self.view) else {
+            return Some((self.view, q));
+        };
+        if sides.side == BEFORE {
+            return Some((self.view, q));
+        }
+
+        let differences = sides.differences;
+        let line = differences.counterpart(BEFORE, differences.texts[BEFORE].line_of(q));
+        Some((sides.views[sides.side], sides.line_start(sides.side, line)))
     }
 
     /// Returns the command that a press runs now.
@@ -132,6 +160,7 @@ impl ToolButton {
 /// Returns the buttons that a view's text has. The innermost one around the cursor comes first, and
 /// the others follow by their distance from it.
 pub(crate) fn nearest_first(ws: &Workspace, view: ViewId) -> Vec<ToolButton> {
+    let view = holder(ws, view);
     let Some((_, buffer, shown)) = ws.text(view) else {
         return Vec::new();
     };
@@ -161,6 +190,14 @@ pub(crate) fn quick_fixes(ws: &Workspace, view: ViewId) -> Vec<ToolButton> {
 
     let fixes = items(ws, view).filter(|(_, item)| is_quick_fix(item) && touches(item, lines));
     listed(ws, view, fixes)
+}
+
+/// Returns the view whose text has the buttons that a view shows.
+fn holder(ws: &Workspace, view: ViewId) -> ViewId {
+    match Sides::of(ws) {
+        Some(sides) if sides.views.contains(&view) && sides.is_fixed(BEFORE) => sides.views[BEFORE],
+        _ => view,
+    }
 }
 
 fn listed<'a>(

@@ -8,15 +8,16 @@ use apex_replica::model::entry::BufferKind;
 use apex_replica::model::state::State;
 use apex_replica::replica::anchor::Revision;
 use apex_replica::replica::node::Node;
+use apex_replica::replica::node::decorations::Store;
 use apex_replica::sort::Sort;
 use apex_replica::text::Span;
 
 use super::geometry::catalog::is_document;
 use super::moved_lines::edit_since;
 use super::session::Session;
-use crate::layout::differences::{AFTER, Differences, SIDES};
+use crate::layout::differences::{AFTER, BEFORE, Differences, SIDES};
 use crate::layout::pair::Pair;
-use crate::layout::wrap::Compared;
+use crate::layout::wrap::{BUTTONS_ABOVE, Compared};
 use crate::view::metrics::ComparedViews;
 
 /// Aligning wrapped lines takes a pass over their change. With a longer one, lines are cut.
@@ -213,9 +214,22 @@ impl Comparisons {
     }
 
     /// Returns what a view needs to lay out and paint a side.
-    pub(crate) fn decor(&self, node: &Node, side: usize, is_inline: bool) -> Option<Compared<'_>> {
+    pub(crate) fn decor<'a>(
+        &'a self,
+        (node, store): (&Node, &'a Store),
+        side: usize,
+        is_inline: bool,
+    ) -> Option<Compared<'a>> {
         let open = self.shown()?;
+        let before = open.buffers(node.state())?[BEFORE];
+        // A file's own buttons, such as those that run tests, are not about its changes.
+        let buttons = if node.state().is_fixed(before) {
+            store.layers_with(before, BUTTONS_ABOVE).next()
+        } else {
+            None
+        };
         Some(Compared {
+            buttons,
             differences: open.differences(node)?,
             colours: &self.colours,
             side,

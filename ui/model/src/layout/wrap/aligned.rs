@@ -3,11 +3,12 @@
 //! Both texts are cut into *bands* of corresponding lines, which take the same screen rows in
 //! either view. Side by side, a band is one line of each text, and the last band of a change also
 //! has the surplus lines. Blank rows fill the shorter side. Inline, a band is a whole change: the
-//! old lines, then the new ones.
+//! old lines, then the new ones. If the comparison has buttons, each change starts with a row for
+//! them on both sides.
 
 use std::ops::Range;
 
-use apex_replica::model::decoration::Kind;
+use apex_replica::model::decoration::{ButtonPlace, Kind};
 use apex_replica::text::{Span, Text};
 
 use super::decor::{Compared, Decor, Virtual};
@@ -20,6 +21,8 @@ pub(super) struct Gap {
     pub(super) height: usize,
     /// The start of that text.
     from: Option<u64>,
+    /// Whether the first row is for a change's buttons instead.
+    has_buttons: bool,
 }
 
 #[derive(Clone, Copy)]
@@ -39,7 +42,7 @@ impl<'a> Aligned<'a> {
 
     pub(super) fn gap_above(self, side: usize, line: u64) -> Gap {
         let band = self.band_above(side, line);
-        band.map_or_else(Gap::default, |band| self.gap(side, &band))
+        band.map_or_else(Gap::default, |band| self.lead(side, &band))
     }
 
     pub(super) fn gap_below(self, side: usize, line: u64) -> Gap {
@@ -55,9 +58,23 @@ impl<'a> Aligned<'a> {
         skip: usize,
     ) -> impl Iterator<Item = Virtual<'a>> + use<'a> {
         let side = other(self.compared.side);
+        let first = usize::from(gap.has_buttons);
         let mut other_row = gap.from;
         (skip..gap.height).map(move |index| {
-            let rows = if index == skip { skip } else { 1 };
+            if index < first {
+                return Virtual {
+                    kind: Kind::Button(ButtonPlace::Above),
+                    text: "",
+                    style: "ui.virtual",
+                    other_row: None,
+                };
+            }
+
+            let rows = if index == skip.max(first) {
+                index - first
+            } else {
+                1
+            };
             other_row = other_row.map(|from| self.row_after(side, from, rows));
             Virtual {
                 kind: Kind::LineAbove,
@@ -87,13 +104,13 @@ impl<'a> Aligned<'a> {
         self.row_in(
             other(side),
             &band,
-            self.lead(side, &band) + passed + skip - above,
+            self.lead(side, &band).height + passed + skip - above,
         )
     }
 
     fn row_in(self, side: usize, band: &Lines, index: usize) -> (u64, usize) {
         let first = self.text(side).line_start(band[side].start);
-        let Some(index) = index.checked_sub(self.lead(side, band)) else {
+        let Some(index) = index.checked_sub(self.lead(side, band).height) else {
             return (first, index);
         };
         let own = index.min(self.height(side, &band[side]).saturating_sub(1));
@@ -112,11 +129,18 @@ impl<'a> Aligned<'a> {
     }
 
     /// Returns the rows of a band that precede a side's own.
-    fn lead(self, side: usize, band: &Lines) -> usize {
-        if self.comes_second(side, band) {
-            self.gap(side, band).height
+    fn lead(self, side: usize, band: &Lines) -> Gap {
+        let gap = if self.comes_second(side, band) {
+            self.gap(side, band)
         } else {
-            0
+            Gap::default()
+        };
+        let has_buttons =
+            self.compared.buttons.is_some() && self.band_above(side, band[side].start).is_some();
+        Gap {
+            height: gap.height + usize::from(has_buttons),
+            has_buttons,
+            ..gap
         }
     }
 
@@ -126,7 +150,8 @@ impl<'a> Aligned<'a> {
 
     fn band_above(self, side: usize, line: u64) -> Option<Lines> {
         let change = self.change_at(side, line)?;
-        (change[side].start == line && self.comes_second(side, change)).then(|| change.clone())
+        let has_lead = self.comes_second(side, change) || self.compared.buttons.is_some();
+        (change[side].start == line && has_lead).then(|| change.clone())
     }
 
     fn changed_band(self, side: usize, line: u64) -> Option<Lines> {
@@ -157,12 +182,16 @@ impl<'a> Aligned<'a> {
             return Gap {
                 height: self.height(other(side), &filled),
                 from: Some(self.text(other(side)).line_start(others.start)),
+                has_buttons: false,
             };
         }
         let height = self
             .height(other(side), others)
             .saturating_sub(self.height(side, &band[side]));
-        Gap { height, from: None }
+        Gap {
+            height,
+            ..Gap::default()
+        }
     }
 
     fn height(self, side: usize, lines: &Range<u64>) -> usize {

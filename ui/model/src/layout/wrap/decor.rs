@@ -8,7 +8,7 @@ use apex_replica::replica::node::decorations::Store;
 use apex_replica::sort::Sort;
 use apex_replica::text::Span;
 
-use crate::layout::differences::Differences;
+use crate::layout::differences::{AFTER, BEFORE, Differences};
 use crate::layout::folds::hides;
 
 /// The most items that one search for inline text reads in a layer.
@@ -50,6 +50,8 @@ pub(crate) struct Decor<'a> {
 pub(crate) struct Compared<'a> {
     pub(crate) differences: &'a Differences,
     pub(crate) colours: &'a [Option<Layer>; 2],
+    /// The buttons on the old side, if that is read-only. Each is for the change with its span.
+    pub(crate) buttons: Option<&'a Layer>,
     pub(crate) side: usize,
     /// Whether the view shows the other side's changed lines too.
     pub(crate) is_inline: bool,
@@ -216,6 +218,26 @@ impl<'a> Decor<'a> {
             let wanted = items.filter(move |item| kinds.contains(&item.kind));
             wanted.map(move |item| (item, Virtual::of(layer, item)))
         })
+    }
+}
+
+impl<'a> Compared<'a> {
+    /// Returns the buttons that this side shows above the change at a position.
+    pub(crate) fn buttons_at(self, q: u64) -> Option<Vec<(&'a Item, Virtual<'a>)>> {
+        if self.side != AFTER && !self.is_inline {
+            return None;
+        }
+
+        let Self {
+            differences, side, ..
+        } = self;
+        let layer = self.buttons?;
+        let change = differences.change_at(side, differences.texts[side].line_of(q))?;
+        // While the user types, the tool's changes lag behind, and are not those on the screen.
+        let at = differences.span(BEFORE, &differences.changes[change][BEFORE]);
+        let items = layer.starting_in(Span::new(at.q0, at.q0 + 1)).iter();
+        let own = items.filter(|item| item.at == at && BUTTONS_ABOVE.contains(&item.kind));
+        Some(own.map(|item| (item, Virtual::of(layer, item))).collect())
     }
 }
 

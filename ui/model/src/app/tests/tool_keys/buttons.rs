@@ -2,8 +2,10 @@
 
 use apex_replica::model::decoration::{ButtonPlace, Item, Layer, LayerId};
 use apex_replica::protocol::channel::StatusSegment;
+use apex_replica::protocol::comparison::Content;
 
 use super::*;
+use crate::app::tests::comparing::showing;
 
 const SOURCE: &str = "|one\n  two\nthree\n";
 const ONE: Span = Span::new(0, 3);
@@ -12,8 +14,12 @@ const TWO: Span = Span::new(6, 9);
 impl Rig {
     /// Replaces the tool's buttons. Each has a span, a place, a label and a command.
     fn set_buttons(&mut self, all: &[(Span, ButtonPlace, &str, &str)]) {
+        self.set_buttons_in(ViewId::Body(self.window), all);
+    }
+
+    fn set_buttons_in(&mut self, view: ViewId, all: &[(Span, ButtonPlace, &str, &str)]) {
         let ws = &self.world.uis[0].app.ws;
-        let (buffer, target, _) = ws.text(ViewId::Body(self.window)).unwrap();
+        let (buffer, target, _) = ws.text(view).unwrap();
         let items = all
             .iter()
             .map(|&(at, place, label, command)| Item::button(at, place, 0, label, command));
@@ -159,6 +165,47 @@ fn a_choice_follows_its_text_and_never_goes_to_a_button_that_has_taken_its_place
     rig.keys("Enter");
     assert!(rig.screen_text().contains("Run was not run"));
     assert_eq!(rig.presses(), [("Go run", 1)]);
+}
+
+#[test]
+fn a_choice_from_the_list_shows_its_place_and_leaves_the_cursor() {
+    let mut rig = Rig::new(&format!("|{}far\n", "\n".repeat(200)));
+    rig.set_buttons(&[(Span::new(200, 203), ButtonPlace::Above, "Run", "Go run")]);
+    rig.keys("Alt-* Enter");
+    rig.finish();
+
+    assert_eq!(rig.cell_of("[Run]").1 + 1, rig.cell_of("far").1);
+    assert!(rig.shown().starts_with('|'));
+}
+
+#[test]
+fn a_comparison_shows_the_buttons_of_its_old_side_above_their_changes() {
+    let mut rig = Rig::new(SOURCE);
+    let texts = ["old\nsame\nlast\n", "new\nsame\nadded\nlast\n"];
+    let sides = texts.map(|text| Content::Text(text.into()));
+    let [before, _] = rig.world.compare(showing(sides));
+    rig.set_buttons_in(
+        before,
+        &[
+            (Span::new(0, 4), ButtonPlace::Above, "First", "Go first"),
+            (Span::new(0, 9), ButtonPlace::Above, "Stale", "Go stale"),
+            (Span::at(9), ButtonPlace::Above, "Second", "Go second"),
+        ],
+    );
+
+    // Inline and side by side, with the cursor in either side.
+    for keys in ["Alt-C", "Alt-O", "Alt-C", "Alt-O"] {
+        rig.keys(keys);
+        assert_eq!(rig.cell_of("[First]").1 + 1, rig.cell_of("1 old").1);
+        assert_eq!(rig.cell_of("[Second]").1 + 1, rig.cell_of("added").1);
+        assert!(!rig.screen_text().contains("Stale"));
+        rig.click_button("[Second]");
+        rig.finish();
+    }
+    assert_eq!(rig.presses(), [("Go second", 9); 4]);
+
+    rig.keys("Alt-* f i r Enter");
+    assert_eq!(rig.presses()[4], ("Go first", 0));
 }
 
 #[test]

@@ -97,6 +97,23 @@ fn the_owners_commands_have_keys_and_buttons() {
 }
 
 #[test]
+fn in_a_side_that_is_a_file_the_owners_keys_apply_only_while_they_are_listed() {
+    let mut rig = Rig::new("|");
+    let state = rig.world.uis[0].app.ws.state();
+    let file = state.buffer_of(ViewId::Body(rig.window)).unwrap();
+    let mut show = showing([Content::Text("old\n".into()), Content::Buffer(file)]);
+    show.description.tool = "t".into();
+    rig.world.compare(show);
+    let bindings = ["s=Go stage", "Ctrl-F7=Go other"];
+    rig.bind("diff", Scope::Output("/t/+Diff".into()), &bindings);
+
+    rig.keys("s Ctrl-F7");
+    rig.keys("Ctrl-K . s");
+    assert_eq!(rig.commands(), ["Go stage"]);
+    assert_eq!(rig.shown().replace('|', ""), "s");
+}
+
+#[test]
 fn typing_in_a_read_only_side_is_refused() {
     for (keys, start) in [("standard", "End"), ("vim", "Shift-A"), ("vim", "s")] {
         let mut rig = Rig::with_list();
