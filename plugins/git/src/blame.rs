@@ -18,7 +18,7 @@ const DESCRIBE: &str = "log -1 --no-show-signature --encoding=UTF-8 --format=%h%
 const DESCRIBE_ALL: &str = "log --no-walk --stdin --no-show-signature --encoding=UTF-8 \
                             --format=%H%x20%as%x20%<(12,trunc)%aN";
 const UNCOMMITTED: &str = "Not committed yet";
-const KEYS: &str = "\n\nIn Git's menu, h opens this commit, and H the line before it";
+const KEYS: &str = "\n\nIn git's menu, h opens this commit, and H the line's previous one";
 /// The cells of a hash, a date and an author.
 pub const LABEL_WIDTH: usize = 7 + 1 + 10 + 1 + 12;
 
@@ -144,7 +144,7 @@ pub async fn describe_line(call: &Call, buffer: &BufferInfo, baseline: &Baseline
 }
 
 pub fn uncommitted() -> Error {
-    Error::failed("this line is not committed yet; Diff shows what it replaces")
+    Error::failed("this line is not committed yet; `Diff` shows what it replaces")
 }
 
 pub async fn commit_of_line(
@@ -167,7 +167,7 @@ pub async fn commit_of_line(
         let comparison = Comparison::new(&texts);
         let cleaned = comparison.cleaned_line(line).filter(|_| !staged.is_opaque);
         line = cleaned.ok_or_else(|| {
-            Error::failed("git does not store this line as such, because of the file's filter")
+            Error::failed("this line has no commit, because the file's filter changes or drops it")
         })?;
         // Git expects the file's own encoding, in which only the staged version is at hand.
         if attributes.encoding.is_some() {

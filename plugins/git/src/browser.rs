@@ -4,10 +4,11 @@ use std::rc::Rc;
 
 use apex_sdk::comparisons::{self, Place};
 use apex_sdk::proposals::Change;
-use apex_sdk::{Call, Error, Event, Result, Span, files, panels};
+use apex_sdk::{BufferId, Call, Error, Event, Result, Span, files, panels};
 
 use crate::blame::Origin;
 use crate::diff::commands::{Action, StatusRequest};
+use crate::diff::part::Part;
 use crate::diff::sides::{self, Sides};
 use crate::diff::subject::Subject;
 use crate::diff::view::{Diffs, Focus, View};
@@ -21,7 +22,7 @@ use crate::review::source::{self, Source, Target};
 use crate::review::trace;
 use crate::tracker::Trackers;
 use crate::windows::Kind;
-use crate::{output, paint, tasks};
+use crate::{keys, output, paint, tasks};
 
 #[derive(Default)]
 pub struct Browser {
@@ -58,6 +59,10 @@ impl Browser {
             self.logs.handle(event),
         ];
         results.into_iter().collect()
+    }
+
+    pub fn wants_edits(&self, buffer: BufferId) -> bool {
+        self.diffs.has_buffer(buffer)
     }
 
     pub fn flush(&self) -> Result {
@@ -112,11 +117,15 @@ impl Visit<'_> {
         }
     }
 
-    /// Like [`Self::status`], on the first file.
-    pub async fn first_conflict(&self) -> Result {
-        let status = self.at.status().await?;
-        self.status(status.items.first().map(|item| &item.path))
-            .await
+    /// Returns whether a command in a side that is a file is the comparison's, and not the file's.
+    pub fn takes_from_file(&self, name: &str) -> bool {
+        let shown = self.view.shown();
+        let is_row = shown.is_some_and(|shown| shown.subject.panel() == Some(Kind::Status));
+        match name {
+            "back" | "seen" | "GitOpen" => true,
+            "Stage" | "StageHunk" | "discard" | "NextHunk" | "PrevHunk" => is_row,
+            _ => false,
+        }
     }
 
     /// Returns the file that a command in one of the tool's windows is about.
@@ -237,10 +246,10 @@ impl Visit<'_> {
             ("Unstage", _) => request.act_on_row(Action::Move(Unstage)).await,
             ("discard", _) => request.act_on_row(Action::Discard).await,
             ("click", Ok(row)) if row.has_diff() => request.compare(&row, Focus::Take(0)).await,
+            ("row" | "click", Err(_)) => Ok(()),
             ("GitOpen" | "click", _) => request.open_row().await,
             ("Diff", row) => request.compare(&row?, Focus::Take(0)).await,
             ("row", Ok(row)) => request.compare(&row, Focus::Keep).await,
-            ("row", Err(_)) => Ok(()),
             _ => Err(needs_line()),
         }
     }
@@ -274,18 +283,17 @@ impl Visit<'_> {
 
     async fn run_in_diff(&self, name: &str) -> Result {
         let (shown, place) = self.view.seen(self.call)?;
-        let (action, part) = match (shown.subject.panel(), name) {
+        let has_hunks = shown.subject.panel() == Some(Kind::Status) || keys::is_button(self.call);
+        let action = match (shown.subject.panel(), name) {
             (_, "GitOpen") => {
                 let line = new_line(&shown.sides, &place)?;
                 return self
                     .open(&shown.subject, &format!(":{}-#0", line + 1))
                     .await;
             }
-            (Some(Kind::Status), "Stage") => (Action::Move(Stage), None),
-            (Some(Kind::Status), "Unstage") => (Action::Move(Unstage), None),
-            (Some(Kind::Status), "StageHunk") => (Action::Move(Stage), Some(&place)),
-            (Some(Kind::Status), "UnstageHunk") => (Action::Move(Unstage), Some(&place)),
-            (Some(Kind::Status), "discard" | "RevertHunk") => (Action::Discard, Some(&place)),
+            (_, "Stage" | "StageHunk") if has_hunks => Action::Move(Stage),
+            (_, "Unstage" | "UnstageHunk") if has_hunks => Action::Move(Unstage),
+            (_, "discard" | "RevertHunk") if has_hunks => Action::Discard,
             (Some(Kind::Review), "seen") => return self.toggle_seen(&shown.subject).await,
             (Some(Kind::Review), "show" | "before") => {
                 let source = self.browser.reviews.of(self.at)?.source.clone();
@@ -295,11 +303,15 @@ impl Visit<'_> {
             (_, "seen") => return Err(Error::failed("this is not a review; run `Git review`")),
             _ => {
                 return Err(Error::failed(
-                    "this command works in the file itself; Enter opens it",
+                    "this command works only in the file itself; open that first",
                 ));
             }
         };
-        self.in_status().act_on_diff(action, &shown, part).await
+        let part = match name {
+            "Stage" | "Unstage" => Part::File,
+            _ => Part::of(self.call, &shown.sides.before, place)?,
+        };
+        self.in_status().act_on_diff(action, &shown, &part).await
     }
 
     /// Returns from a comparison to its panel, or from a panel to the one that led to it.

@@ -13,9 +13,6 @@ pub enum Choice {
     Both,
 }
 
-/// The argument with which a button runs `Ours`, `Theirs` or `Both` on its own conflict.
-pub const AT_BUTTON: &str = "--button";
-
 /// The marker lines of one conflict, each with its line ending.
 #[derive(Debug)]
 pub struct Conflict {
@@ -67,6 +64,10 @@ impl Conflict {
         span(self.separator.q1, self.end.q0)
     }
 
+    pub fn whole(&self) -> Span {
+        span(self.start.q0, self.end.q1)
+    }
+
     /// Returns the spans that a choice deletes.
     fn discarded(&self, choice: Choice) -> Vec<Span> {
         let (ours, theirs) = (self.ours(), self.theirs());
@@ -101,6 +102,17 @@ pub fn may_be_in(text: &str) -> bool {
     text.contains("<<<<<<<")
 }
 
+/// Returns whether a line is a marker that no ordinary text has, unlike a line of `=`.
+pub fn is_labelled_marker(line: &str) -> bool {
+    Marker::parse(line, 0).is_some_and(|marker| marker.has_label && marker.len >= MARKER_LEN_MIN)
+}
+
+/// Counts those lines, which a half-resolved conflict still has.
+pub fn marker_count(bytes: &[u8]) -> usize {
+    let text = String::from_utf8_lossy(bytes);
+    text.lines().filter(|line| is_labelled_marker(line)).count()
+}
+
 /// Returns a text's conflicts in order.
 pub fn find(text: &str) -> Vec<Conflict> {
     let mut conflicts: Vec<Conflict> = Vec::new();
@@ -125,7 +137,7 @@ pub fn resolve(text: &str, selection: Span, choice: Choice) -> Result<Vec<Splice
     let mut touched = find(text);
     touched.retain(|it| it.start.q0 <= last && selection.q0 < it.end.q1);
     if touched.is_empty() {
-        return Err("there is no conflict here; NextConflict goes to one");
+        return Err("there is no conflict at the cursor; `NextConflict` goes to one");
     } else if touched.iter().any(|conflict| conflict.is_ambiguous) {
         return Err("several lines of this conflict look like the same marker; edit it by hand");
     }

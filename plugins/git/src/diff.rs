@@ -6,7 +6,13 @@ pub mod sides;
 
 pub mod subject;
 
+pub mod buttons;
+
 pub mod view;
+
+pub mod part;
+
+pub mod unsaved;
 
 pub mod discard;
 

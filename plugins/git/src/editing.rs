@@ -3,7 +3,6 @@
 use std::cell::RefCell;
 use std::collections::BTreeSet;
 
-use apex_sdk::proposals::{Change, Edit};
 use apex_sdk::{
     BufferId, BufferInfo, Call, Error, ErrorKind, Result, Span, Splice, comparisons, session,
 };
@@ -16,9 +15,10 @@ use crate::file::{self, File};
 use crate::index::{self, Baseline};
 use crate::marks::Marks;
 use crate::repository::{Direction, index_changed};
+use crate::status::Section;
 use crate::text::comparison::{Comparison, Extent, Texts, UNMAPPED};
 use crate::text::hunks::Ranges;
-use crate::{filter, leftovers, staged, staging, tasks};
+use crate::{buffer, filter, leftovers, staged, staging};
 
 /// The buffers that have an undecided edit of this tool.
 #[derive(Default)]
@@ -133,7 +133,7 @@ impl Request<'_> {
             self.marks.borrow_mut().adopt(self.buffer.id, Ok(baseline));
             return Err(index_changed());
         }
-        self.check_not_outdated()?;
+        buffer::check_not_outdated(&self.buffer)?;
         baseline.staged.check_hunks_can_move()?;
         match to {
             Direction::Stage => self.stage(&baseline, self.selection(&baseline)?).await?,
@@ -142,28 +142,61 @@ impl Request<'_> {
         self.update_marks().await
     }
 
-    /// Stages the whole buffer, or unstages its file.
-    pub async fn move_file(&self, to: Direction) -> Result {
+    /// Stages the whole buffer. Returns whether that has resolved a conflict of git's.
+    pub async fn stage_file(&self) -> Result<bool> {
         let file = File::locate(&self.buffer)?;
-        if to == Direction::Stage {
-            self.check_not_outdated()?;
-        }
-        if to == Direction::Stage && self.buffer.is_modified() {
-            // Only git can convert some files, and it does so from the disk.
+        buffer::check_not_outdated(&self.buffer)?;
+
+        if self.buffer.is_modified() {
+            let unsaved = || staging::unsaved_changes(&file.path);
             let baseline = match self.fetch().await {
-                Err(error) if !matches!(error.kind(), ErrorKind::NotFound | ErrorKind::Failed) => {
-                    return Err(error);
+                Ok(baseline) => baseline,
+                Err(error) if matches!(error.kind(), ErrorKind::NotFound | ErrorKind::Failed) => {
+                    return Err(unsaved());
                 }
-                result => result.ok(),
+                Err(error) => return Err(error),
             };
-            let baseline = baseline.filter(|it| it.staged.check_hunks_can_move().is_ok());
-            let baseline = baseline.ok_or_else(|| staging::unsaved_changes(&file.path))?;
-            let (q0, q1) = (0, self.buffer.length);
-            self.stage(&baseline, Span { q0, q1 }).await?;
-        } else {
-            staging::move_file(&file.repository, to, &file.path).await?;
+            if !baseline.staged.entry.is_conflicted || !self.call.is_interactive() {
+                // Only git can convert some files, and it does so from the disk.
+                baseline
+                    .staged
+                    .check_hunks_can_move()
+                    .map_err(|_| unsaved())?;
+                let (q0, q1) = (0, self.buffer.length);
+                self.stage(&baseline, Span { q0, q1 }).await?;
+                self.update_marks().await?;
+                return Ok(false);
+            }
+            self.save_resolution(&baseline).await?;
         }
+
+        let section = staging::move_file(&file.repository, Direction::Stage, &file.path).await?;
+        self.update_marks().await?;
+        Ok(section == Section::Conflicts)
+    }
+
+    pub async fn unstage_file(&self) -> Result {
+        let file = File::locate(&self.buffer)?;
+        staging::move_file(&file.repository, Direction::Unstage, &file.path).await?;
         self.update_marks().await
+    }
+
+    /// Saves exactly the text that the user has seen, unless it still has markers.
+    async fn save_resolution(&self, baseline: &Baseline) -> Result {
+        let path = &baseline.staged.entry.file.path;
+        self.check_unchanged(baseline)?;
+        let text = file::read(&self.buffer)?;
+        leftovers::check_change(path, &baseline.staged.blob, text.as_bytes())?;
+
+        let unsaved =
+            |error: Error| Error::failed(format!("cannot save {path}: {}", error.message));
+        buffer::save(&self.buffer).await.map_err(unsaved)?;
+        if session::buffer(self.buffer.id)?.version != self.buffer.version {
+            return Err(Error::failed(format!(
+                "{path} changed as it was saved, so it is not staged; check it and choose `Stage`"
+            )));
+        }
+        Ok(())
     }
 
     pub async fn resolve_conflicts(&self, at: Span, choice: Choice) -> Result {
@@ -172,14 +205,12 @@ impl Request<'_> {
         self.edit(splices.map_err(Error::failed)?).await
     }
 
-    /// Returns the start of the next conflict, wrapping around at the end.
-    pub fn next_conflict(&self) -> Result<Span> {
+    /// Returns the start of the next conflict after a position, wrapping around at the end.
+    pub fn next_conflict(&self, from: u64) -> Result<Option<Span>> {
         let conflicts = conflict::find(&file::read(&self.buffer)?);
         let mut starts = conflicts.iter().map(|conflict| conflict.start.q0);
-        let next = starts.clone().find(|q0| *q0 > self.call.body_selection.q0);
-        let q0 = next.or(starts.next());
-        let q0 = q0.ok_or_else(|| Error::failed("this file has no conflict markers"))?;
-        Ok(Span { q0, q1: q0 })
+        let next = starts.clone().find(|q0| *q0 > from);
+        Ok(next.or(starts.next()).map(|q0| Span { q0, q1: q0 }))
     }
 
     async fn stage(&self, baseline: &Baseline, selection: Span) -> Result {
@@ -198,7 +229,7 @@ impl Request<'_> {
         let (selection, extent) = self.compare(baseline, |it| {
             Ok((it.staged_selection(selection), it.extent(selection)))
         })?;
-        let nothing = || Error::failed("there is no staged change here; Status lists them");
+        let nothing = || Error::failed("there is no staged change here; `Status` lists them");
         let selection = selection.ok_or_else(nothing)?;
         let status = at.status().await?;
         let item = staging::find(&status, to, path)?;
@@ -285,31 +316,14 @@ impl Request<'_> {
         Ok(())
     }
 
-    /// Staging an outdated buffer would take back a newer change, or add one that it does not show.
-    fn check_not_outdated(&self) -> Result {
-        if self.buffer.settings()?.contains_key("outdated") {
-            return Err(Error::failed(
-                "the file changed on disk; choose `Get` or `Merge` first, or use the status panel",
-            ));
-        }
-        Ok(())
-    }
-
-    /// Makes one Undo step.
     async fn edit(&self, splices: Vec<Splice>) -> Result {
-        let (buffer, base) = (self.buffer.id, self.buffer.version);
         // A repeated command would restore deleted lines twice.
-        if !self.edits.0.borrow_mut().insert(buffer) {
+        if !self.edits.0.borrow_mut().insert(self.buffer.id) {
             return Err(Error::failed("another edit is in progress; try again"));
         }
-        let edit = Edit {
-            buffer,
-            base,
-            splices,
-        };
-        let result = tasks::propose(&[Change::Edit(edit)]).await;
-        self.edits.0.borrow_mut().remove(&buffer);
-        result.map(drop)
+        let result = buffer::edit(&self.buffer, splices).await;
+        self.edits.0.borrow_mut().remove(&self.buffer.id);
+        result
     }
 }
 

@@ -84,6 +84,11 @@ pub async fn fetch(id: BufferId, known: Option<Baseline>) -> Result<Baseline> {
     filter_buffer(id, baseline).await
 }
 
+/// Fetches only the staged version, and runs no clean filter.
+pub async fn fetch_staged(buffer: &BufferInfo) -> Result<Staged> {
+    read(entry(File::of(buffer)?).await?).await
+}
+
 /// Like [`fetch`], and finds the staged hunks. A file that is not in the last commit has none.
 pub async fn fetch_for_marks(id: BufferId, known: Option<Baseline>) -> Result<Baseline> {
     let mut baseline = fetch(id, known).await?;

@@ -1,7 +1,12 @@
-//! The keys of the tool's windows. The manifest has the labels of their commands.
+//! The keys of the tool's windows. The manifest has the labels of their commands, and the menu.
 
 use apex_sdk::keymaps::{self, Binding, Scope};
-use apex_sdk::{Level, log};
+use apex_sdk::{Call, Level, desk, log};
+
+use crate::question;
+
+/// The last argument of a command that a button runs on its own conflict or hunk.
+pub const AT_BUTTON: &str = "--button";
 
 /// A key and its command. Of two keys for a command, the first is shown.
 pub type Key = (&'static str, &'static str);
@@ -80,5 +85,20 @@ pub fn bind(window: &str, keys: &[Key]) {
     let keys = Vec::from_iter(keys.iter().map(|it| Binding::to_command(it.0, it.1)));
     if let Err(error) = keymaps::bind(&Scope::Output(window.into()), &keys) {
         log(Level::Warning, &error.message);
+    }
+}
+
+pub fn is_button(call: &Call) -> bool {
+    call.text.split_whitespace().next_back() == Some(AT_BUTTON)
+}
+
+/// Returns the keys that open git's part of the menu. The acme preset has no such keys.
+pub fn menu() -> Option<&'static str> {
+    if question::is_acme() {
+        return None;
+    }
+    match desk::setting("keys").as_deref() {
+        Some("vim") => Some("Space g"),
+        _ => Some("Ctrl-K g"),
     }
 }

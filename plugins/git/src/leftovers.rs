@@ -8,7 +8,7 @@ use std::time::Duration;
 use apex_sdk::{Error, ErrorKind, Result, files};
 
 use crate::attributes::LIST_ATTRIBUTES;
-use crate::conflict::{MARKER_LEN_MIN, Marker};
+use crate::conflict::{MARKER_LEN_MIN, Marker, is_labelled_marker, marker_count};
 use crate::path::Path;
 use crate::repository::{Direction, Repository};
 use crate::status::{Item, Section};
@@ -20,11 +20,7 @@ const FILE_COUNT_MAX: usize = 50;
 
 /// Fails if a new staged version has more markers than the old one.
 pub fn check_change(path: &Path, old: &[u8], new: &[u8]) -> Result {
-    let count = |bytes| {
-        let text = String::from_utf8_lossy(bytes);
-        text.lines().filter(|line| is_labelled_marker(line)).count()
-    };
-    if count(new) > count(old) {
+    if marker_count(new) > marker_count(old) {
         return Err(unresolved(path));
     }
     Ok(())
@@ -96,10 +92,6 @@ async fn marker_len(at: &Repository, name: &str) -> Result<usize> {
         .nth(1)
         .and_then(|it| it.parse().ok())
         .unwrap_or(MARKER_LEN_MIN))
-}
-
-fn is_labelled_marker(line: &str) -> bool {
-    Marker::parse(line, 0).is_some_and(|it| it.has_label && it.len >= MARKER_LEN_MIN)
 }
 
 fn unresolved(path: &Path) -> Error {

@@ -46,6 +46,8 @@ mod risk;
 
 mod file;
 
+mod buffer;
+
 mod staged;
 
 mod filter;
@@ -53,6 +55,10 @@ mod filter;
 mod index;
 
 mod blame;
+
+mod guide;
+
+mod offers;
 
 mod paint;
 

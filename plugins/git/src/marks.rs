@@ -9,6 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 use std::time::Instant;
 
+use apex_sdk::decorations::Button;
 use apex_sdk::drawing::Options;
 use apex_sdk::identity::is_role_taken;
 use apex_sdk::types::Edited;
@@ -20,6 +21,7 @@ use apex_sdk::{
 use crate::blame::Annotations;
 use crate::conflict::Conflict;
 use crate::file::{self, File};
+use crate::guide::Guide;
 use crate::index::{self, Baseline};
 use crate::repainting::Painted;
 use crate::tasks::Task;
@@ -28,7 +30,7 @@ use crate::text::hunks::Ranges;
 use crate::text::lines::Lines;
 use crate::watcher::poll_interval;
 
-use crate::{conflict, paint};
+use crate::{conflict, keys, offers, paint};
 
 const LAYERS: [&str; 4] = ["git", "inline", "conflicts", "blame"];
 const BUTTON_LAYER: &str = "conflict-buttons";
@@ -80,6 +82,7 @@ struct Shown {
     fetch: Schedule,
     fetching: Task<Result<Baseline>>,
     blaming: Task<Result<Annotations>>,
+    guide: Guide,
     is_painted: bool,
     /// The buffer's length when all of it was last painted.
     length: u64,
@@ -183,6 +186,9 @@ impl Marks {
             if let Some(result) = shown.fetching.handle(event) {
                 shown.receive(result);
             }
+            if shown.guide.handle(event) {
+                shown.is_painted = false;
+            }
             if let Some(Ok(new)) = shown.blaming.handle(event)
                 && let Some(old) = self.extras.get_mut(buffer).and_then(|it| it.blame.as_mut())
             {
@@ -271,6 +277,7 @@ impl Marks {
             return Ok(());
         };
         shown.painted = shown.painted.take().and_then(|old| old.edited(edit));
+        shown.guide.edited(edit);
 
         self.edited.insert(edit.buffer);
         // Output that streams into another window must not postpone the marks for ever.
@@ -300,9 +307,11 @@ impl Marks {
     fn hide(&mut self, buffer: BufferId, mut shown: Shown) {
         // This fails for a closed buffer, which has no decorations anyway.
         shown.show(buffer, 0, Default::default()).ok();
+        shown.show_buttons(buffer, 0, &[]).ok();
         shown.painted = None;
 
-        let is_settled = shown.fetch == Schedule::OnChange && !shown.fetching.is_running();
+        let is_busy = shown.fetching.is_running() || shown.guide.is_reading();
+        let is_settled = shown.fetch == Schedule::OnChange && !is_busy;
         if is_settled && shown.fetched.is_some() {
             shown.blaming = Task::default();
             self.hidden.push((buffer, shown));
@@ -419,6 +428,7 @@ impl Shown {
 
         let baseline = result.ok();
         self.is_painted &= baseline == self.baseline;
+        self.guide.refresh(baseline.as_ref());
         self.baseline = baseline;
     }
 
@@ -471,7 +481,7 @@ impl Shown {
             false => None,
         };
         let Some(text) = text else {
-            self.show_buttons(&buffer, &[])?;
+            self.show_buttons(id, buffer.version, &[])?;
             return self.show(id, buffer.version, Default::default());
         };
 
@@ -480,10 +490,13 @@ impl Shown {
             false => conflict::find(&text),
         };
         let (layers, painted) = self.layers(&buffer, &text, extras, &conflicts);
-        self.show_buttons(&buffer, &conflicts)?;
+        let buttons = self.buttons(&buffer, &text, &conflicts);
+        self.show_buttons(id, buffer.version, &buttons)?;
         self.show(id, buffer.version, layers)?;
         self.was_marked |= self.has_layer.contains(&true);
-        self.painted = painted;
+        if !self.guide.is_active() {
+            self.painted = painted;
+        }
         Ok(())
     }
 
@@ -520,16 +533,29 @@ impl Shown {
         if self.is_displaced {
             return ([Layer::default(), inline, Layer::default(), blame], painted);
         }
-        ([signs, inline, paint::conflicts(conflicts), blame], painted)
+        let conflicts = offers::conflicts(conflicts, self.guide.operation(), keys::menu());
+        ([signs, inline, conflicts, blame], painted)
     }
 
-    fn show_buttons(&mut self, buffer: &BufferInfo, conflicts: &[Conflict]) -> Result {
-        let had_buttons = std::mem::replace(&mut self.has_buttons, !conflicts.is_empty());
+    fn buttons(&mut self, buffer: &BufferInfo, text: &str, conflicts: &[Conflict]) -> Vec<Button> {
+        if self.is_displaced {
+            return Vec::new();
+        }
+
+        let mut buttons = offers::conflict_buttons(conflicts);
+        let offer = self
+            .guide
+            .offer(buffer, text, conflicts, self.baseline.as_ref());
+        buttons.extend(offer.map(|(step, place)| offers::next_step(step, place, keys::menu())));
+        buttons
+    }
+
+    fn show_buttons(&mut self, buffer: BufferId, version: u64, buttons: &[Button]) -> Result {
+        let had_buttons = std::mem::replace(&mut self.has_buttons, !buttons.is_empty());
         if self.has_buttons {
-            let buttons = paint::conflict_buttons(conflicts);
-            decorations::set_buttons(buffer.id, buffer.version, BUTTON_LAYER, &buttons)?;
+            decorations::set_buttons(buffer, version, BUTTON_LAYER, buttons)?;
         } else if had_buttons {
-            decorations::clear(buffer.id, BUTTON_LAYER)?;
+            decorations::clear(buffer, BUTTON_LAYER)?;
         }
         Ok(())
     }

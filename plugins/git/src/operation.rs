@@ -49,6 +49,14 @@ impl OperationKind {
             Self::Patches => "am",
         }
     }
+
+    /// Returns its name in a label such as "Continue the rebase".
+    pub fn noun(self) -> &'static str {
+        match self {
+            Self::Patches => "patches",
+            _ => self.command(),
+        }
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -171,6 +179,22 @@ impl Operation {
     pub fn title(&self) -> String {
         let title = format!("{} {}", self.kind.command(), self.step);
         title.trim_end().into()
+    }
+
+    /// Says what our side and theirs are. In a rebase, the user's own work is theirs.
+    pub fn sides(&self) -> [String; 2] {
+        let Self { ours, theirs, .. } = self;
+        let theirs = match self.kind {
+            OperationKind::Merge => format!("{theirs}, which you are merging"),
+            OperationKind::Rebase => format!("your commit from {theirs}"),
+            OperationKind::CherryPick => "the commit that you are picking".into(),
+            OperationKind::Revert => format!("the text {theirs}"),
+            OperationKind::Patches => "the patch".into(),
+        };
+        if self.kind == OperationKind::Rebase {
+            return [format!("{ours}, which you are rebasing onto"), theirs];
+        }
+        [format!("{ours}, your current branch"), theirs]
     }
 
     /// Returns the lines that the status shows below the title.

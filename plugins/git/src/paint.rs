@@ -3,11 +3,9 @@
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
-use apex_sdk::decorations::{Button, ButtonPlace};
 use apex_sdk::{Layer, Span};
 
 use crate::blame::LABEL_WIDTH;
-use crate::conflict::{AT_BUTTON, Conflict};
 use crate::text::alignment::content;
 use crate::text::comparison::Comparison;
 use crate::text::hunks::Ranges;
@@ -15,10 +13,6 @@ use crate::text::hunks::Ranges;
 /// The most text of one virtual line, and of all those in a layer, in bytes.
 const LINE_LEN_MAX: usize = 1024;
 const TEXT_LEN_MAX: usize = 512 << 10;
-/// apex hides the diagnostics of a file while a layer has this style.
-const CONFLICT_STYLE: &str = "diff.delta.conflict";
-/// The most items that one conflict needs.
-const CONFLICT_ITEM_COUNT: usize = 7;
 
 pub fn signs(comparison: &Comparison, staged: &[Ranges]) -> Layer {
     let mut layer = Layer::default();
@@ -77,38 +71,6 @@ pub fn inline_diff(comparison: &Comparison) -> Layer {
         }
     }
     layer
-}
-
-pub fn conflicts(conflicts: &[Conflict]) -> Layer {
-    let mut layer = Layer::default();
-    let most = Layer::ITEM_COUNT_MAX / CONFLICT_ITEM_COUNT;
-    for conflict in conflicts.iter().take(most) {
-        let (start, separator, end) = (conflict.start, conflict.separator, conflict.end);
-        let (ours, theirs) = (conflict.ours(), conflict.theirs());
-        layer.rows(between(start.q0, ours.q1), "diff.plus");
-        layer.rows(between(theirs.q0, end.q1), "info");
-        layer.style(start, "diff.plus");
-        layer.style(between(ours.q1, separator.q1), CONFLICT_STYLE);
-        layer.style(end, "info");
-        layer.end_of_line(start, "ui.virtual", "ours".into());
-        layer.end_of_line(end, "ui.virtual", "theirs".into());
-    }
-    layer
-}
-
-/// Returns a row of buttons above each conflict.
-pub fn conflict_buttons(conflicts: &[Conflict]) -> Vec<Button> {
-    let choices = [("ours", "Ours"), ("theirs", "Theirs"), ("both", "Both")];
-    let most = Layer::ITEM_COUNT_MAX / CONFLICT_ITEM_COUNT;
-    let of_conflict = |conflict: &Conflict| {
-        choices.map(|(side, command)| Button {
-            at: between(conflict.start.q0, conflict.end.q1),
-            place: ButtonPlace::Above,
-            label: format!("Keep {side}"),
-            command: format!("{command} {AT_BUTTON}"),
-        })
-    };
-    conflicts.iter().take(most).flat_map(of_conflict).collect()
 }
 
 /// Puts a column of labels before the lines. A label is left out where the line above has it.

@@ -17,6 +17,8 @@ use crate::windows::Kind;
 const VIEW_COUNT_MAX: usize = 5;
 const SECTION_ROW_COUNT_MAX: usize = 1000;
 const POLLING: &str = "Polling for changes";
+/// Starts the id of a row that runs the rest of that id after `Git`.
+const STEP: &str = "step ";
 
 /// The files that a row stands for.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -275,6 +277,11 @@ impl View {
     }
 }
 
+/// Returns the text after `Git` that a command's row stands for, if it is a step of an operation.
+pub fn step_of(call: &Call) -> Option<String> {
+    Some(panels::row_of(call.call)?.strip_prefix(STEP)?.into())
+}
+
 fn no_file() -> Error {
     Error::failed("there is no file in this row; choose another")
 }
@@ -294,7 +301,10 @@ fn rows(status: &Status, collapsed: &BTreeSet<Section>) -> Vec<TableRow> {
         for (index, detail) in operation.details().iter().enumerate() {
             rows.push(line(&format!("operation {index}"), 0, detail, ""));
         }
-        rows.push(note("steps", 0, "m continue, abort"));
+        for (verb, step) in [("Continue", "continue"), ("Abort", "abort")] {
+            let label = format!("→ {verb} the {}", operation.kind.noun());
+            rows.push(line(&format!("{STEP}{step}"), 0, &label, "markup.link"));
+        }
     }
     if let Some(bisection) = &status.bisection {
         let start = format!("started from {bisection}");

@@ -16,7 +16,7 @@ use crate::{flags, running, tasks};
 
 const DIFF: &str = "--literal-pathspecs diff --no-color --no-ext-diff --no-textconv --abbrev=12 \
                     --find-renames --submodule=short --src-prefix=a/ --dst-prefix=b/";
-const ADD: &str = "--literal-pathspecs add --pathspec-from-file=- --pathspec-file-nul";
+pub const ADD: &str = "--literal-pathspecs add --pathspec-from-file=- --pathspec-file-nul";
 /// Unlike `restore --staged`, this works before the first commit.
 const RESET: &str = "--literal-pathspecs reset --quiet --pathspec-from-file=- --pathspec-file-nul";
 

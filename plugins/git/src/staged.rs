@@ -84,7 +84,7 @@ impl Staged {
         } else {
             return Ok(());
         };
-        Err(Error::failed(format!("{reason}, so use Stage or Unstage")))
+        Err(Error::failed(format!("{reason}; use `Stage` or `Unstage`")))
     }
 
     /// Fails unless apex and git read the file's bytes in the same way.

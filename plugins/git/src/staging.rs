@@ -1,21 +1,24 @@
 //! Stages, unstages and opens whole files, as the status lists them.
 
+use std::collections::BTreeMap;
+
 use apex_sdk::proposals::Change;
-use apex_sdk::{Error, Result, files, session};
+use apex_sdk::{BufferInfo, Error, Result, files, session};
 
 use crate::path::Path;
 use crate::repository::{Direction, Repository};
 use crate::status::{Item, Section, Status};
-use crate::{conflict, leftovers, tasks};
+use crate::{conflict, file, leftovers, tasks};
 
-/// Stages or unstages one file.
-pub async fn move_file(at: &Repository, to: Direction, path: &Path) -> Result {
+/// Stages or unstages one file. Returns the section that it has left.
+pub async fn move_file(at: &Repository, to: Direction, path: &Path) -> Result<Section> {
     let own = at.status_of_files(&[path]).await;
     let item = match own.as_ref().map(|status| find(status, to, path)) {
         Some(Ok(item)) => item.clone(),
         Some(Err(_)) | None => item_of(at, to, path).await?,
     };
-    move_items(at, to, &[item]).await
+    move_items(at, to, std::slice::from_ref(&item)).await?;
+    Ok(item.section)
 }
 
 /// Like [`find`] in the current status, also for an untracked file that this does not list.
@@ -44,10 +47,14 @@ pub fn find<'a>(status: &'a Status, to: Direction, path: &Path) -> Result<&'a It
 /// Opens a file, at its first conflict if it has one.
 pub async fn open(at: &Repository, item: &Item) -> Result {
     let mut place = at.absolute(&item.path)?;
-    if item.section == Section::Conflicts
-        && let Some(first) = conflict::find(&files::read(&place).unwrap_or_default()).first()
-    {
-        place += &format!(":#{}", first.start.q0);
+    if item.section == Section::Conflicts {
+        let text = match unsaved().get(&place) {
+            Some(buffer) => file::read(buffer),
+            None => files::read(&place),
+        };
+        if let Some(first) = conflict::find(&text.unwrap_or_default()).first() {
+            place += &format!(":#{}", first.start.q0);
+        }
     }
     tasks::propose(&[Change::Open(place)]).await.map(drop)
 }
@@ -55,9 +62,12 @@ pub async fn open(at: &Repository, item: &Item) -> Result {
 /// Unstages files, or stages them unless one has an unresolved conflict.
 pub async fn move_items(at: &Repository, to: Direction, items: &[Item]) -> Result {
     // Staging makes git forget a conflict, so the file on disk must be the user's resolution.
-    for item in items.iter().filter(|it| it.section == Section::Conflicts) {
-        check_saved(at, &item.path)?;
-    }
+    check_saved(
+        at,
+        items
+            .iter()
+            .filter(|item| item.section == Section::Conflicts),
+    )?;
     if to == Direction::Stage {
         leftovers::check_files(at, items).await?;
     }
@@ -71,19 +81,28 @@ fn sources(direction: Direction) -> &'static [Section] {
     }
 }
 
-/// Fails if a file's buffer has unsaved changes.
-pub fn check_saved(at: &Repository, path: &Path) -> Result {
-    let Ok(name) = at.absolute(path) else {
-        return Ok(());
-    };
-    let mut unsaved = session::buffers().into_iter().filter(|it| it.is_modified());
-    if unsaved.any(|it| {
-        let settings = it.settings().unwrap_or_default();
-        *settings.get("project.file").unwrap_or(&it.name) == name
-    }) {
-        return Err(unsaved_changes(path));
+/// Fails if the buffer of one of some files has unsaved changes.
+pub fn check_saved<'a>(at: &Repository, items: impl IntoIterator<Item = &'a Item>) -> Result {
+    let unsaved = unsaved();
+    for Item { path, .. } in items {
+        if at
+            .absolute(path)
+            .is_ok_and(|name| unsaved.contains_key(&name))
+        {
+            return Err(unsaved_changes(path));
+        }
     }
     Ok(())
+}
+
+/// Returns the buffers with unsaved changes, by the names of their files.
+fn unsaved() -> BTreeMap<String, BufferInfo> {
+    let named = |buffer: BufferInfo| {
+        let name = buffer.settings().unwrap_or_default().remove("project.file");
+        (name.unwrap_or_else(|| buffer.name.clone()), buffer)
+    };
+    let buffers = session::buffers().into_iter();
+    buffers.filter(BufferInfo::is_modified).map(named).collect()
 }
 
 pub fn check_direction(direction: Direction, from: Section) -> Result {

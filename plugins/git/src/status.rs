@@ -78,6 +78,14 @@ impl fmt::Display for Item {
     }
 }
 
+/// Names one file, or counts several.
+pub fn describe(items: &[&Item]) -> String {
+    match items {
+        [only] => only.path.to_string(),
+        _ => format!("{} files", items.len()),
+    }
+}
+
 /// The mode of a side that has no file.
 pub const NO_FILE: &str = "000000";
 

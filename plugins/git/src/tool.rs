@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use apex_sdk::{
-    Call, Error, Event, Progress, Result, Selector, ServiceCall, Span, Tool, files, panels,
-    services, session,
+    Call, Error, Event, Progress, Result, Selector, ServiceCall, Span, Tool, comparisons, files,
+    panels, selections, services, session,
 };
 
 use crate::browser::{self, Browser};
@@ -15,15 +15,15 @@ use crate::diff::discard;
 use crate::editing::{Edits, Request};
 use crate::file::{self, File};
 use crate::marks::Marks;
-use crate::panel::Selection;
+use crate::panel::{self, Selection};
 use crate::path::Path;
 use crate::repository::Direction::{Stage, Unstage};
 use crate::repository::Repository;
-use crate::status::Section;
+use crate::status::{Item, Section, Status};
 use crate::tasks::Task;
 use crate::windows::Kind;
 use crate::workflow::{self, Context, MessageWindow, Outcome, Stop, Workflow};
-use crate::{output, service, staging};
+use crate::{keys, output, service, staging};
 
 #[derive(Default)]
 pub struct Git {
@@ -93,7 +93,9 @@ impl Tool for Git {
     fn command(&mut self, mut call: Call) -> Result<Progress> {
         let takes_arguments = match call.name() {
             "Commit" | "Git" => true,
-            "Ours" | "Theirs" | "Both" => call.arguments() == conflict::AT_BUTTON,
+            "Ours" | "Theirs" | "Both" | "NextConflict" | "StageHunk" | "UnstageHunk" => {
+                call.arguments() == keys::AT_BUTTON
+            }
             _ => false,
         };
         if !call.arguments().is_empty() && !takes_arguments {
@@ -128,7 +130,9 @@ impl Tool for Git {
     }
 
     fn wants_edits(&self, buffer: apex_sdk::BufferId) -> bool {
-        self.state.marks.borrow().wants_edits(buffer) || self.state.workflow.has_draft(buffer)
+        self.state.marks.borrow().wants_edits(buffer)
+            || self.state.workflow.has_draft(buffer)
+            || self.state.browser.wants_edits(buffer)
     }
 
     fn flush(&mut self) -> Result {
@@ -155,6 +159,7 @@ impl State {
             ("Ours", _) => self.resolve(call, Choice::Ours).await,
             ("Theirs", _) => self.resolve(call, Choice::Theirs).await,
             ("Both", _) => self.resolve(call, Choice::Both).await,
+            ("NextConflict", _) => self.next_conflict(call).await,
             ("Commit", _) => self.run_workflow(call, "").await,
             ("GitOpen", Some(Kind::Output)) if output::is_on_offer(call) => {
                 self.run_workflow(call, &output::offered(&locate(call)?.0.root, call)?)
@@ -190,8 +195,8 @@ impl State {
             ("row" | "click" | "back" | "seen" | "show" | "before", "") => {
                 self.route(call, line).await
             }
-            ("discard", "") => {
-                self.route(call, line).await?;
+            ("discard", "" | keys::AT_BUTTON) => {
+                self.route(call, "discard").await?;
                 workflow::reload(&at).await;
                 Ok(())
             }
@@ -216,13 +221,18 @@ impl State {
 
     /// Runs a command whose meaning depends on its window. `Git` is left out of `name`.
     async fn route(&self, call: &Call, name: &str) -> Result {
-        let is_for_file = call.body().is_ok_and(|it| it.is_file())
-            && !matches!(name, "back" | "seen" | "GitOpen");
-        let Some((window, at)) = browser::window_of(call).filter(|_| !is_for_file) else {
+        let Some((window, at)) = browser::window_of(call) else {
             return self.run_in_file(call, name).await;
         };
         let visit = self.browser.visit(call, &at);
+        if call.body().is_ok_and(|body| body.is_file()) && !visit.takes_from_file(name) {
+            return self.run_in_file(call, name).await;
+        }
+
         match (window, name) {
+            (Kind::Status, "GitOpen" | "click") if let Some(step) = panel::step_of(call) => {
+                self.run_workflow(call, &step).await
+            }
             (Kind::Diff, "NextHunk") => self.jump(call, visit.neighbour(true)?),
             (Kind::Diff, "PrevHunk") => self.jump(call, visit.neighbour(false)?),
             _ => visit.run(window, name).await,
@@ -269,7 +279,7 @@ impl State {
     /// Resolves the marked conflict at the cursor, or else a whole file.
     async fn resolve(&self, call: &Call, choice: Choice) -> Result {
         // A button is for one conflict. If that has gone, it must not take a side of the file.
-        if call.arguments() == conflict::AT_BUTTON {
+        if keys::is_button(call) {
             let q0 = call.button_span()?.q0;
             let start = apex_sdk::Span { q0, q1: q0 };
             return self.request(call)?.resolve_conflicts(start, choice).await;
@@ -307,6 +317,91 @@ impl State {
         self.request(call)?.resolve_conflicts(at, choice).await
     }
 
+    /// Goes to the next conflict of the file, or else to the next file that has one.
+    async fn next_conflict(&self, call: &Call) -> Result {
+        let request = self.request(call)?;
+        let from = if keys::is_button(call) {
+            call.button_span()?
+        } else {
+            call.body_selection
+        };
+        if let Some(next) = request.next_conflict(from.q0)? {
+            return self.jump(call, next);
+        }
+
+        if call.is_interactive()
+            && let Ok((at, own)) = locate(call)
+            && let status = at.status().await?
+            && let Some(item) = next_conflicted(&status, own.as_ref())
+        {
+            return self.show_conflict(call, &at, &status, item).await;
+        }
+        Err(Error::failed("this file has no conflict markers"))
+    }
+
+    /// Stages a buffer. If that resolves a conflict, it leads to the next step.
+    async fn stage_file(&self, request: &Request<'_>) -> Result {
+        let call = request.call;
+        let file = File::locate(&request.buffer)?;
+        if !request.stage_file().await? || !call.is_interactive() {
+            return Ok(());
+        }
+
+        let status = file.repository.status().await?;
+        if let Some(item) = next_conflicted(&status, Some(&file.path)) {
+            let count = status.section(Section::Conflicts).len();
+            let rest = if count == 1 { "file has" } else { "files have" };
+            self.report(&format!(
+                "staged {}; {count} more {rest} conflicts",
+                file.path
+            ));
+            return self
+                .show_conflict(call, &file.repository, &status, item)
+                .await;
+        }
+        match status.operation {
+            Some(_) => self.report("no conflict is left; choose `Git continue`"),
+            None => self.report("no conflict is left"),
+        }
+        Ok(())
+    }
+
+    /// Opens a file at its first conflict. One without markers is resolved in the panel.
+    async fn show_conflict(
+        &self,
+        call: &Call,
+        at: &Repository,
+        status: &Status,
+        item: &Item,
+    ) -> Result {
+        let Some(label) = status.conflict_label(&item.path) else {
+            return staging::open(at, item).await;
+        };
+        self.report(&format!(
+            "{} ({label}); choose `Ours` or `Theirs`",
+            item.path
+        ));
+        self.browser.visit(call, at).status(Some(&item.path)).await
+    }
+
+    /// Lists the files at which git has stopped, and opens the first one that has markers.
+    async fn show_first_conflict(&self, call: &Call, at: &Repository) -> Result {
+        let status = at.status().await?;
+        let first = next_conflicted(&status, None);
+        let visit = self.browser.visit(call, at);
+        visit.status(first.map(|item| &item.path)).await?;
+        match first {
+            Some(item) if status.conflict_label(&item.path).is_none() => {
+                staging::open(at, item).await
+            }
+            _ => Ok(()),
+        }
+    }
+
+    fn report(&self, text: &str) {
+        self.workflow.top_row.borrow_mut().report(text);
+    }
+
     /// Shows how a command of [`workflow`] has ended.
     async fn conclude(&self, ctx: Context<'_>, outcome: Outcome) -> Result {
         ctx.end(&outcome).await;
@@ -317,11 +412,11 @@ impl State {
         shared.top_row.borrow_mut().refresh();
         let conflicts = "git stopped at conflicts; resolve and stage them";
         match (outcome, call.is_interactive()) {
-            (Ok(summary), true) => shared.top_row.borrow_mut().report(&summary),
+            (Ok(summary), true) => self.report(&summary),
             (Ok(summary), false) => call.print(&format!("{summary}\n"))?,
             (Err(Stop::Conflicts), true) => {
-                shared.top_row.borrow_mut().report(conflicts);
-                self.browser.visit(call, at).first_conflict().await?;
+                self.report(conflicts);
+                self.show_first_conflict(call, at).await?;
             }
             (Err(Stop::Conflicts), false) => return Err(Error::failed(conflicts)),
             (Err(Stop::Message(base)), _) => self.browser.visit(call, at).show_staged(base).await?,
@@ -382,16 +477,28 @@ impl State {
             "NextHunk" => self.jump(call, request.neighbour(true).await?),
             "PrevHunk" => self.jump(call, request.neighbour(false).await?),
             "RevertHunk" => request.revert_hunks().await,
-            "Stage" => request.move_file(Stage).await,
-            "Unstage" => request.move_file(Unstage).await,
+            "Stage" => self.stage_file(&request).await,
+            "Unstage" => request.unstage_file().await,
             "StageHunk" => request.move_hunks(Stage).await,
             "UnstageHunk" => request.move_hunks(Unstage).await,
-            "NextConflict" => self.jump(call, request.next_conflict()?),
-            _ => Err(Error::failed("this is not git's panel; run Status first")),
+            _ => Err(Error::failed(
+                "this command works only in git's panel; choose `Status`",
+            )),
         }
     }
 
     fn jump(&self, call: &Call, to: Span) -> Result {
+        // A jump shows a file in its own window, which would hide the comparison.
+        if call.is_interactive() && comparisons::place_of(call.call).is_some() {
+            let (anchor, head) = (to.q0, to.q1);
+            let version = call.body()?.version;
+            return selections::select(
+                call.call,
+                version,
+                &[selections::Range { anchor, head }],
+                0,
+            );
+        }
         self.selector.borrow_mut().jump(call, to)
     }
 }
@@ -413,6 +520,18 @@ fn locate(call: &Call) -> Result<(Repository, Option<Path>)> {
         return Err(Error::failed(format!("{root} is not a git repository")));
     }
     Ok((Repository { root }, None))
+}
+
+/// Returns another file with a conflict. Those with markers come first, as they need no panel.
+fn next_conflicted<'a>(status: &'a Status, own: Option<&Path>) -> Option<&'a Item> {
+    let all = status.section(Section::Conflicts).iter();
+    let others = all.filter(|item| Some(&item.path) != own);
+    others.min_by_key(|item| {
+        (
+            status.conflict_label(&item.path).is_some(),
+            Some(&item.path) < own,
+        )
+    })
 }
 
 fn has_message(at: &Repository) -> bool {

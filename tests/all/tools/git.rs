@@ -1,6 +1,7 @@
 //! The `git` tool, on real repositories.
 
 mod changes;
+mod conflicts;
 mod conversions;
 mod hooks;
 mod keyboard;

@@ -61,7 +61,7 @@ scenario("typing after a click stages nothing, and a double click acts once", as
   await button(page, "Git status").click();
   const row = page.getByRole("treeitem", { name: "M notes" });
   await row.click();
-  await tab.waitFor("on disk");
+  await tab.waitFor("working copy");
   await tab.type("stage and commit");
   await tab.waitFor("not typed");
 
@@ -69,7 +69,10 @@ scenario("typing after a click stages nothing, and a double click acts once", as
   await page.mouse.click(x, y);
   await tab.type("see comment");
   await tab.press("Enter");
-  await tab.waitFor("read-only");
+  await tab.waitFor("see comment");
+  await tab.press("Control+s");
+  await tab.waitFor("saved notes");
+  assert.match(user.read("notes"), /see comment/);
   assert.equal(await user.run("git", "status", "--short"), " M notes\n M other\n");
 
   // The next file's button moves under the pointer.

@@ -1,13 +1,13 @@
 //! The commands of the status panel, and of the comparison that shows its row.
 
-use apex_sdk::comparisons::Place;
-use apex_sdk::{Call, Error, Result};
+use apex_sdk::{BufferInfo, Call, Error, Result, session};
 
 use crate::diff::change::Change;
-use crate::diff::discard;
+use crate::diff::part::Part;
 use crate::diff::sides::{self, Form, Sides};
 use crate::diff::subject::{Shown, Subject};
 use crate::diff::view::{Focus, View};
+use crate::diff::{discard, unsaved};
 use crate::panel::{Panel, Selection};
 use crate::repository::{self, Direction, Repository, file_changed, index_changed};
 use crate::status::{Item, Section, Status};
@@ -89,6 +89,10 @@ impl StatusRequest<'_> {
             let message = "nothing was discarded; select the files of only one section";
             return Err(Error::failed(message));
         }
+        // The user has seen a file's buffer beside its row, but git stages the text on disk.
+        if action == Action::Move(Direction::Stage) && self.call.is_interactive() {
+            staging::check_saved(self.at, &items)?;
+        }
         self.act_on_files(action, &items).await?;
         self.show_rest(&selections[0], None).await
     }
@@ -109,38 +113,63 @@ impl StatusRequest<'_> {
         is_current.then_some(status)
     }
 
-    /// Acts on the selection in the comparison, or without one on its whole file.
-    pub async fn act_on_diff(
-        &self,
-        action: Action,
-        shown: &Shown,
-        place: Option<&Place>,
-    ) -> Result {
-        let Subject::Row(Some(item)) = &shown.subject else {
-            return Err(Error::failed("there is no change here"));
+    /// Acts on a part of the comparison.
+    pub async fn act_on_diff(&self, action: Action, shown: &Shown, part: &Part) -> Result {
+        let buffer = match shown.sides.form {
+            Form::Buffer(id) => Some(session::buffer(id)?),
+            _ => None,
         };
-        let result = self.act_if_current(action, item, shown, place).await;
+        let (item, result) = match (&shown.subject, buffer) {
+            (Subject::Buffer(..), Some(buffer)) => {
+                return act_on_buffer(action, &buffer, &shown.sides, part)
+                    .await
+                    .map(drop);
+            }
+            (Subject::Row(Some(item)), Some(buffer)) if buffer.is_modified() => {
+                if item.section == Section::Untracked && action != Action::Discard {
+                    return Err(staging::unsaved_changes(&item.path));
+                }
+                (
+                    item,
+                    act_on_buffer(action, &buffer, &shown.sides, part).await,
+                )
+            }
+            (Subject::Row(Some(item)), _) => (
+                item,
+                self.act_on_disk(action, item, &shown.sides, part).await,
+            ),
+            _ => return Err(Error::failed("there is no change here")),
+        };
         let line = result.as_ref().ok().copied().flatten();
         let repainted = self.show_rest(&Selection::item(item), line).await;
         result.and(repainted)
     }
 
     /// Returns the line of the new side at which the change was, unless it was the whole file.
-    async fn act_if_current(
+    async fn act_on_disk(
         &self,
         action: Action,
         item: &Item,
-        shown: &Shown,
-        place: Option<&Place>,
+        seen: &Sides,
+        part: &Part,
     ) -> Result<Option<usize>> {
         let at = self.at;
-        let sides = &shown.sides;
+        let seen_after = seen.current_after()?;
         if at.status().await?.find(item.section, &item.path) != Some(item) {
             return Err(index_changed());
-        } else if Shown::load(at.clone(), shown.subject.clone()).await.sides != *sides {
+        }
+        let sides = &Sides::of_item(at, item)
+            .await
+            .unwrap_or_else(Sides::failure);
+        let is_current = match seen.form {
+            Form::Buffer(_) => sides.before_beside(&seen_after).as_ref() == Some(&seen.before),
+            _ => sides == seen,
+        };
+        if !is_current {
             return Err(file_changed());
         }
-        let Some(part) = selected_part(item, sides, place)? else {
+
+        let Some(part) = selected_part(item, sides, part)? else {
             self.act_on_files(action, std::slice::from_ref(item))
                 .await?;
             return Ok(None);
@@ -172,7 +201,7 @@ impl StatusRequest<'_> {
             Some(object) => self.at.replace(&item.path, object, bytes).await,
             None if to == Direction::Stage => self.add_part(item, sides, bytes).await,
             None => Err(Error::failed(
-                "a deleted file is unstaged as a whole; use Unstage",
+                "a deleted file is unstaged as a whole; use `Unstage`",
             )),
         }
     }
@@ -232,7 +261,7 @@ impl StatusRequest<'_> {
             return Ok(());
         }
         let shown = Shown::load(self.at.clone(), Subject::Row(next)).await;
-        let hunks = sides::drawn(&shown.sides.before, &shown.sides.after)?.hunks;
+        let hunks = sides::drawn(&shown.sides.before, &shown.sides.current_after()?)?.hunks;
         let from = if is_same { line } else { Some(0) };
         let hunk = from.and_then(|from| {
             hunks
@@ -256,15 +285,31 @@ impl StatusRequest<'_> {
     }
 }
 
+/// Like [`StatusRequest::act_on_disk`], for the text of a buffer.
+async fn act_on_buffer(
+    action: Action,
+    buffer: &BufferInfo,
+    seen: &Sides,
+    part: &Part,
+) -> Result<Option<usize>> {
+    let text = buffer.text()?;
+    let changes = part.changes(&seen.before, &text)?;
+    let line = changes.hunks[0].new.start;
+    match action {
+        Action::Move(to) => {
+            staging::check_direction(to, Section::Changed)?;
+            unsaved::stage(buffer, &seen.before, &changes).await?;
+        }
+        Action::Discard => unsaved::discard(buffer, changes).await?,
+    }
+    Ok(Some(line))
+}
+
 /// Returns the selected changes, or none if they can only stand for the whole file.
-fn selected_part<'a>(
-    item: &Item,
-    sides: &'a Sides,
-    place: Option<&Place>,
-) -> Result<Option<Lines<'a>>> {
-    let Some(place) = place else {
+fn selected_part<'a>(item: &Item, sides: &'a Sides, part: &Part) -> Result<Option<Lines<'a>>> {
+    if matches!(part, Part::File) {
         return Ok(None);
-    };
+    }
     let Change { before, after, .. } = Change::of(item);
     let is_special = [&before, &after]
         .iter()
@@ -276,16 +321,7 @@ fn selected_part<'a>(
     } else if is_special || sides.form == Form::Note || sides.before == sides.after {
         return Ok(None);
     }
-    let lines = place.first_line as usize..(place.first_line + place.line_count) as usize;
-    let all = sides::drawn(&sides.before, &sides.after)?;
-    let part = if place.is_before {
-        all.reversed().select(lines).reversed()
-    } else {
-        all.select(lines)
-    };
-    if part.hunks.is_empty() {
-        return Err(Error::failed("there is no change here; move to one"));
-    }
+    let part = part.changes(&sides.before, &sides.after)?;
     let is_whole = (before.is_missing() || after.is_missing()) && part.apply() == sides.after;
     Ok((!is_whole).then_some(part))
 }

@@ -9,7 +9,7 @@ use crate::program::Program;
 use crate::question;
 use crate::recording::Recording;
 use crate::repository::{self, Direction, Repository, file_changed};
-use crate::status::{Item, Section};
+use crate::status::{Item, Section, describe};
 use crate::text::patch;
 use crate::{ask, index, risk, running, staging};
 
@@ -135,13 +135,13 @@ pub async fn lines(call: &Call, at: &Repository, item: &Item, old: &[u8], new: &
         .is_some()
     {
         return Err(Error::failed(format!(
-            "{path} has a filter that may hide text from git; open it and use RevertHunk"
+            "{path} has a filter that may hide text from git; open it and use `RevertHunk`"
         )));
     }
     // Git would give every line the same ending, because it stores them all as LF.
     if has_mixed_endings(&files::read(&at.absolute(path)?)?) && !old.contains(&b'\r') {
         return Err(Error::failed(format!(
-            "{path} mixes line endings, which git would change; open it and use RevertHunk"
+            "{path} mixes line endings, which git would change; open it and use `RevertHunk`"
         )));
     }
 
@@ -194,7 +194,7 @@ async fn confirm(
         None => question::confirm(call, question, "Discard, and keep the text in History").await?,
         Some(why) if call.is_interactive() => {
             let warning = format!("No copy can be kept. {question}");
-            let step = ask::item("Discard for good", why);
+            let step = ask::item("Discard permanently", why);
             question::warn(call, &warning, &[step]).await?.is_some()
         }
         Some(why) => {
@@ -231,7 +231,7 @@ fn inspect(at: &Repository, item: &Item) -> Result<Option<u64>> {
     let path = &item.path;
     let obstacle = match item.section {
         Section::Staged => "is staged; unstage it first",
-        Section::Conflicts => "has a conflict; resolve it with Ours or Theirs",
+        Section::Conflicts => "has a conflict; resolve it with `Ours` or `Theirs`",
         _ if item.origin.is_some() => "was renamed; use `git restore`",
         _ if path.0.ends_with(b"/") || Change::of(item).after.is_submodule() => {
             "is a repository of its own; discard its changes there"
@@ -240,16 +240,9 @@ fn inspect(at: &Repository, item: &Item) -> Result<Option<u64>> {
             "is now a directory; move that away first"
         }
         _ => {
-            staging::check_saved(at, path)?;
+            staging::check_saved(at, [item])?;
             return Ok(files::modified(&at.absolute(path)?).ok());
         }
     };
     Err(Error::failed(format!("{path} {obstacle}")))
-}
-
-fn describe(items: &[&Item]) -> String {
-    match items {
-        [only] => only.path.to_string(),
-        _ => format!("{} files", items.len()),
-    }
 }

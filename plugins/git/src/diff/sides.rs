@@ -42,6 +42,11 @@ impl Sides {
         }
     }
 
+    /// Puts the reason why the texts cannot be read in their place.
+    pub fn failure(error: Error) -> Self {
+        Self::note(&format!("Not shown: {}", error.message))
+    }
+
     /// Reads a row of the status. A changed file has the form in which git would store it.
     pub async fn of_item(at: &Repository, item: &Item) -> Result<Self> {
         let change = Change::of(item);
@@ -124,6 +129,20 @@ impl Sides {
             form: Form::Buffer(id),
             is_resolution: false,
         })
+    }
+
+    /// Returns the old side for a comparison with the file's own text in place of the new side.
+    /// There is none if git has converted more than all of its line endings.
+    pub fn before_beside(&self, text: &str) -> Option<String> {
+        if self.form != Form::Utf8 {
+            return None;
+        } else if text == self.after {
+            return Some(self.before.clone());
+        }
+
+        let has_only_lf = !self.before.contains('\r') && !self.after.contains('\r');
+        let with_crlf = |stored: &str| stored.replace('\n', "\r\n");
+        (has_only_lf && text == with_crlf(&self.after)).then(|| with_crlf(&self.before))
     }
 
     /// Returns the new side, also if it is a buffer.

@@ -3,14 +3,16 @@
 use apex_sdk::comparisons::{Comparison, Content, Side};
 use apex_sdk::{BufferId, Result, files};
 
+use crate::buffer::Loaded;
 use crate::diff::change::Change;
 use crate::diff::sides::{self, Form, Sides};
+use crate::file::File;
 use crate::panel::Selection;
 use crate::path::Path;
 use crate::repository::Repository;
 use crate::status::{Item, Section, Status};
 use crate::windows::Kind;
-use crate::{index, staged, tasks};
+use crate::{index, staged};
 
 #[derive(Clone, PartialEq, Eq)]
 pub enum Subject {
@@ -37,16 +39,22 @@ pub struct Shown {
     pub loaded: Option<Loaded>,
 }
 
-/// Holds a buffer that needs no window.
-pub struct Loaded(BufferId);
-
 impl Shown {
     /// Reads a subject's texts. If that fails, the reason takes their place.
     pub async fn load(at: Repository, subject: Subject) -> Self {
         let mut loaded = None;
         let sides = match &subject {
             Subject::Row(None) => Ok(Sides::note("No changes")),
-            Subject::Row(Some(item)) => Sides::of_item(&at, item).await,
+            Subject::Row(Some(item)) => {
+                let mut sides = Sides::of_item(&at, item).await;
+                if let Ok(stored) = &mut sides
+                    && let Some((buffer, editable)) = make_editable(&at, item, stored).await
+                {
+                    loaded = Some(buffer);
+                    *stored = editable;
+                }
+                sides
+            }
             Subject::Note(text) => Ok(Sides::note(text)),
             Subject::Buffer(id, _) => {
                 let baseline = index::fetch(*id, None).await;
@@ -57,7 +65,7 @@ impl Shown {
             } => {
                 if *is_on_disk
                     && change.after.is_regular()
-                    && let Ok((buffer, sides)) = Loaded::compare(&at, change).await
+                    && let Ok((buffer, sides)) = compare_buffer(&at, change).await
                 {
                     loaded = Some(buffer);
                     Ok(sides)
@@ -66,16 +74,32 @@ impl Shown {
                 }
             }
         };
-        let sides = sides.unwrap_or_else(|it| Sides::note(&format!("Not shown: {}", it.message)));
         Self {
             subject,
-            sides,
+            sides: sides.unwrap_or_else(Sides::failure),
             loaded,
         }
     }
 
+    /// Returns the label and the command of each button that a hunk has.
+    pub fn hunk_buttons(&self) -> &'static [(&'static str, &'static str)] {
+        let section = match &self.subject {
+            _ if self.sides.form == Form::Note => return &[],
+            Subject::Row(Some(item)) => item.section,
+            Subject::Buffer(..) => Section::Changed,
+            Subject::Row(None) | Subject::Reviewed { .. } | Subject::Note(_) => return &[],
+        };
+        match section {
+            Section::Conflicts => &[],
+            Section::Staged => &[("Unstage", "UnstageHunk")],
+            Section::Changed | Section::Untracked => {
+                &[("Stage", "StageHunk"), ("Discard", "Git discard")]
+            }
+        }
+    }
+
     pub fn options(&self, at: &Repository, name: &str, line: usize) -> Comparison {
-        let [before, mut after] = self.subject.labels();
+        let [before, mut after] = self.subject.labels(self.sides.form);
         if self.sides.is_resolution {
             after = "on disk".into();
         }
@@ -171,16 +195,20 @@ impl Subject {
         }
     }
 
-    fn labels(&self) -> [String; 2] {
+    fn labels(&self, form: Form) -> [String; 2] {
+        let file = match form {
+            Form::Buffer(_) => "working copy",
+            Form::Note | Form::Utf8 | Form::Latin1 => "on disk",
+        };
         match self {
             Self::Row(None) | Self::Note(_) => ["", "message"].map(String::from),
-            Self::Buffer(..) => ["staged", "buffer"].map(String::from),
+            Self::Buffer(..) => ["staged", file].map(String::from),
             Self::Reviewed { change, labels, .. } => with_modes(labels.clone(), change),
             Self::Row(Some(item)) => {
                 let labels = match item.section {
                     Section::Conflicts => ["ours", "theirs"],
                     Section::Staged => ["HEAD", "staged"],
-                    Section::Changed | Section::Untracked => ["staged", "on disk"],
+                    Section::Changed | Section::Untracked => ["staged", file],
                 };
                 with_modes(labels.map(String::from), &Change::of(item))
             }
@@ -188,27 +216,42 @@ impl Subject {
     }
 }
 
-impl Loaded {
-    async fn compare(at: &Repository, change: &Change) -> Result<(Self, Sides)> {
-        sides::check_public(at, change)?;
-        let name = at.absolute(&change.path)?;
-        staged::as_text(files::read(&name)?.as_bytes())?;
-        let loaded = Self(tasks::finished(files::load(&name)?).await?.buffer);
-        let sides = match &change.before.object {
-            Some(old) => Sides::of_buffer(loaded.0, &index::fetch_object(loaded.0, old).await?)?,
-            None => Sides {
-                form: Form::Buffer(loaded.0),
-                ..Sides::default()
-            },
-        };
-        Ok((loaded, sides))
+/// Puts a file's buffer in the place of its text on disk, if their lines are the same.
+async fn make_editable(at: &Repository, item: &Item, stored: &Sides) -> Option<(Loaded, Sides)> {
+    let is_on_disk = matches!(item.section, Section::Changed | Section::Untracked);
+    if !is_on_disk || !Change::of(item).after.is_regular() {
+        return None;
     }
+    let name = at.absolute(&item.path).ok()?;
+    let before = stored.before_beside(&files::read(&name).ok()?)?;
+
+    let loaded = Loaded::new(&name).await.ok()?;
+    let file = File::of(&loaded.current().await.ok()?).ok()?;
+    // The buffer of an untracked link is that of its target.
+    if file.repository != *at || file.path != item.path || file.encoding.is_some() {
+        return None;
+    }
+    let sides = Sides {
+        before,
+        form: Form::Buffer(loaded.0),
+        ..Sides::default()
+    };
+    Some((loaded, sides))
 }
 
-impl Drop for Loaded {
-    fn drop(&mut self) {
-        files::unload(self.0);
-    }
+async fn compare_buffer(at: &Repository, change: &Change) -> Result<(Loaded, Sides)> {
+    sides::check_public(at, change)?;
+    let name = at.absolute(&change.path)?;
+    staged::as_text(files::read(&name)?.as_bytes())?;
+    let loaded = Loaded::new(&name).await?;
+    let sides = match &change.before.object {
+        Some(old) => Sides::of_buffer(loaded.0, &index::fetch_object(loaded.0, old).await?)?,
+        None => Sides {
+            form: Form::Buffer(loaded.0),
+            ..Sides::default()
+        },
+    };
+    Ok((loaded, sides))
 }
 
 /// Adds the differences that the texts do not show.

@@ -5,9 +5,10 @@ use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
 use apex_sdk::comparisons::{self, Place};
-use apex_sdk::{Call, ErrorKind, Event, Result, editor};
+use apex_sdk::{BufferId, Call, ErrorKind, Event, Result, editor, session};
 
-use crate::diff::sides;
+use crate::diff::buttons::HunkButtons;
+use crate::diff::sides::{self, Form};
 use crate::diff::subject::{Shown, Subject};
 use crate::keys;
 use crate::repository::{Repository, file_changed};
@@ -35,6 +36,7 @@ pub struct View {
     /// Counts the user's requests, so that a slow preview does not replace a later one.
     turn: Cell<u64>,
     reloading: RefCell<Task<Shown>>,
+    buttons: RefCell<HunkButtons>,
 }
 
 impl Diffs {
@@ -62,6 +64,7 @@ impl Diffs {
             shown: RefCell::default(),
             turn: Cell::default(),
             reloading: RefCell::default(),
+            buttons: RefCell::default(),
         });
         self.0.borrow_mut().push(Rc::clone(&view));
         view
@@ -70,11 +73,27 @@ impl Diffs {
     /// Reads the open comparisons again for which `next` returns a subject.
     pub fn reload(&self, at: &Repository, next: impl Fn(&Subject) -> Option<Subject>) -> Result {
         for view in self.all(at) {
-            if let Some(subject) = view.shown().and_then(|it| next(&it.subject)) {
+            let Some(shown) = view.shown() else { continue };
+            let Some(subject) = next(&shown.subject) else {
+                continue;
+            };
+
+            // A save can take a file off the list. The user's next keys must not go to another.
+            let mut windows = session::windows().into_iter();
+            let is_being_edited = windows
+                .any(|window| window.focused && shown.sides.form == Form::Buffer(window.body));
+            if !is_being_edited || subject.path() == shown.subject.path() {
                 view.reload(subject)?;
             }
         }
         Ok(())
+    }
+
+    /// Returns whether a comparison has a buffer as its new side.
+    pub fn has_buffer(&self, id: BufferId) -> bool {
+        let views = self.0.borrow();
+        let mut all = views.iter().filter_map(|view| view.shown());
+        all.any(|shown| shown.sides.form == Form::Buffer(id))
     }
 
     /// Closes the comparisons that show a panel's rows.
@@ -178,6 +197,10 @@ impl View {
     }
 
     fn handle(&self, event: &Rc<Event>) -> Result {
+        if let Some(shown) = self.shown() {
+            self.buttons.borrow_mut().handle(event, &self.name, &shown);
+        }
+
         let reloaded = self.reloading.borrow_mut().handle(event);
         if let Some(shown) = reloaded {
             return self.update(shown, 0);
@@ -195,6 +218,7 @@ impl View {
     fn set(&self, mut shown: Shown) {
         // The comparison holds the buffer from now on.
         shown.loaded = None;
+        self.buttons.borrow_mut().renew(&self.name, &shown);
         self.shown.replace(Some(Rc::new(shown)));
         self.reloading.take();
     }

@@ -342,7 +342,7 @@ impl Context<'_> {
             false => format!("{activity} (hooks)"),
         };
         top_row.borrow_mut().set_progress(self.at, Some(progress));
-        self.notify(Some("k in the git menu stops it"));
+        self.notify(Some("a hook is running; `Git cancel` stops it"));
 
         // The message's tab would cover the output.
         let body = self.call.body();

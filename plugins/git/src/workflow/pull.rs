@@ -36,7 +36,7 @@ pub async fn pull(ctx: Context<'_>, method: &str) -> Outcome {
     let remote = settings.of_branch(&branch, "remote");
     let Some((remote, _)) = remote.zip(settings.of_branch(&branch, "merge")) else {
         return fail(format!(
-            "{branch} follows no branch; `Git push` publishes it"
+            "{branch} has no upstream branch; `Git push` publishes it"
         ));
     };
     work_tree::save(ctx, None).await?;

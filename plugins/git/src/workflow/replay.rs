@@ -93,7 +93,7 @@ pub async fn stop_at(ctx: Context<'_>, revision: &str) -> Outcome {
     rewrite::warn_if_pushed(ctx, &commit).await?;
     run(ctx, &commits, Edit::Stop(commit.hash.clone())).await?;
     Ok(format!(
-        "stopped at {:.7}; `Git continue` goes on",
+        "stopped at {:.7}; change it, and then run `Git continue`",
         commit.hash
     ))
 }

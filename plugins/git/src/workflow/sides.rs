@@ -1,51 +1,129 @@
-//! Resolves a conflict by taking one side's whole file, or its deletion.
+//! Resolves all of a file's conflicts with one side, and stages the file.
+//!
+//! In a file with markers, only the marked conflicts change. Taking one side's whole file would
+//! also drop the changes that git has merged, and the conflicts that the user has resolved.
+
+use apex_sdk::{BufferInfo, Splice, session};
 
 use super::context::{Context, Outcome, fail};
 use super::work_tree;
-use crate::conflict::Choice;
+use crate::buffer::{self, Loaded};
+use crate::conflict::{self, Choice};
+use crate::file::{self, File};
 use crate::path::Path;
-use crate::repository::{self, index_changed};
-use crate::risk;
-use crate::status::{Item, NO_FILE, Section};
+use crate::repository::{self, ADD, index_changed};
+use crate::status::{Item, NO_FILE, Section, describe};
+use crate::{leftovers, risk};
+
+/// The edit that resolves the marked conflicts of a file.
+struct Resolution<'a> {
+    item: &'a Item,
+    buffer: BufferInfo,
+    splices: Vec<Splice>,
+    _loaded: Loaded,
+}
 
 /// Takes and stages a side of one file, or else of every conflict.
 pub async fn take_side(ctx: Context<'_>, path: Option<&Path>, choice: Choice) -> Outcome {
     let (side, name) = match choice {
         Choice::Ours => (0, "ours"),
         Choice::Theirs => (1, "theirs"),
-        Choice::Both => return fail("this conflict has no lines to combine; use Ours or Theirs"),
+        Choice::Both => {
+            return fail("both sides can be kept only between markers; use Ours or Theirs");
+        }
     };
     let status = ctx.at.status().await?;
     let conflicts = status.section(Section::Conflicts);
     let is_meant = |item: &&Item| path.is_none_or(|path| item.path == *path);
     let items = Vec::from_iter(conflicts.iter().filter(is_meant));
-    let paths = Vec::from_iter(items.iter().map(|it| &it.path));
-    let files = match paths[..] {
-        [] => return fail("there is no conflict here; Status lists them"),
-        [path] => path.to_string(),
-        _ => format!("{} files", paths.len()),
-    };
-    // This also drops the other side's changes that git has merged.
-    if path.is_none_or(|path| status.conflict_label(path).is_none()) {
-        let question = format!("Replace all of {files} with {name}?");
+    if items.is_empty() {
+        return fail("there is no conflict here; `Status` lists them");
+    }
+    let files = describe(&items);
+    if path.is_none() {
+        let question = format!("Keep {name} in every conflict of {files}?");
+        ctx.confirm(&question, &format!("Keep {name}")).await?;
+    }
+    let paths = Vec::from_iter(items.iter().map(|item| &item.path));
+    work_tree::save(ctx, Some(&paths)).await?;
+
+    let (mut marked, mut replaced, mut unmarked) = (Vec::new(), Vec::new(), Vec::new());
+    for &item in &items {
+        if status.conflict_label(&item.path).is_some() {
+            replaced.push(item);
+        } else if let Some(resolution) = Resolution::plan(ctx, item, choice).await? {
+            marked.push(resolution);
+        } else {
+            unmarked.push(item);
+        }
+    }
+    if !unmarked.is_empty() {
+        let files = describe(&unmarked);
+        let question = format!("No markers were found in {files}. Replace all text with {name}?");
         ctx.confirm(&question, "Replace").await?;
     }
-    work_tree::save(ctx, Some(&paths)).await?;
-    let is_safe = async |path: &Path| match items.iter().find(|it| it.path == *path) {
+    replaced.append(&mut unmarked);
+
+    // Undo takes back the edit of a marked file.
+    let is_safe = async |path: &Path| match replaced.iter().find(|item| item.path == *path) {
         Some(item) => is_a_side(ctx, item).await,
-        None => false,
+        None => marked.iter().any(|own| own.item.path == *path),
     };
     ctx.begin_with("resolving", &risk::of_files(paths), is_safe)
         .await?;
     if ctx.at.status().await?.section(Section::Conflicts) != conflicts {
         return Err(index_changed().into());
     }
-    for item in items {
+    for resolution in marked {
+        resolution.apply(ctx).await?;
+    }
+    for item in replaced {
         let mode = &status.unmerged[&item.path].modes[side];
         take(ctx, &item.path, mode, &item.objects[side]).await?;
     }
     work_tree::reload(ctx.at).await;
     Ok(format!("took {name} for {files}"))
+}
+
+impl<'a> Resolution<'a> {
+    /// Returns none if the file has no markers, or is one that this tool cannot edit.
+    async fn plan(ctx: Context<'_>, item: &'a Item, choice: Choice) -> Outcome<Option<Self>> {
+        let Ok(loaded) = Loaded::new(&ctx.at.absolute(&item.path)?).await else {
+            return Ok(None);
+        };
+        let buffer = loaded.current().await?;
+        let text = File::of(&buffer).and_then(|_| file::read(&buffer));
+        let text = text.unwrap_or_default();
+        if conflict::find(&text).is_empty() {
+            return Ok(None);
+        }
+
+        let whole = (0..buffer.length as usize).into();
+        match conflict::resolve(&text, whole, choice) {
+            Ok(splices) => Ok(Some(Self {
+                item,
+                buffer,
+                splices,
+                _loaded: loaded,
+            })),
+            Err(problem) => fail(format!("{}: {problem}", item.path)),
+        }
+    }
+
+    async fn apply(self, ctx: Context<'_>) -> Outcome {
+        let path = &self.item.path;
+        if session::buffer(self.buffer.id)?.version != self.buffer.version {
+            return fail(format!("{path} was edited meanwhile; try again"));
+        }
+        buffer::edit(&self.buffer, self.splices).await?;
+        if let Err(error) = buffer::save(&session::buffer(self.buffer.id)?).await {
+            return fail(format!("cannot save {path}: {}", error.message));
+        }
+
+        leftovers::check_files(ctx.at, std::slice::from_ref(self.item)).await?;
+        ctx.change("resolving", ctx.at.git(ADD).input(&path.0))
+            .await
+    }
 }
 
 /// Returns whether the file on disk is one of the two versions that git has.

@@ -21,7 +21,7 @@ const COMMITS: [Entry; 17] = [
     ("cherry-pick", "copy a commit to this branch"),
     ("revert", "undo a commit with a new one"),
     ("squash", "join a commit with the one below"),
-    ("fold", "the same, and drop its message"),
+    ("fold", "join it with the one below, and drop its message"),
     ("move-up", "swap a commit with the one above"),
     ("move-down", "swap a commit with the one below"),
     ("edit", "stop at a commit, to change or split it"),
@@ -29,8 +29,11 @@ const COMMITS: [Entry; 17] = [
     ("squash-range", "join a commit with several below"),
     ("drop-range", "remove a commit and several below"),
     ("reset", "move this branch to a commit, and keep the files"),
-    ("reset soft", "the same, and keep the index too"),
-    ("reset hard", "the same, and discard all changes"),
+    (
+        "reset soft",
+        "move this branch, and keep the staged changes too",
+    ),
+    ("reset hard", "move this branch, and discard all changes"),
 ];
 const BRANCHES: [Entry; 3] = [
     ("switch", "go to another branch"),
@@ -43,12 +46,12 @@ const STARTS: [Entry; 2] = [
 ];
 const STEPS: [Entry; 3] = [
     ("continue", "commit the staged changes and go on"),
-    ("abort", "return to the state before it"),
+    ("abort", "give up, and restore the branch and the files"),
     ("skip", "leave this commit out"),
 ];
 const STASHES: [Entry; 5] = [
     ("stash push", "put the changes aside"),
-    ("stash all", "the same, with untracked files"),
+    ("stash all", "put the changes and the untracked files aside"),
     ("stash pop", "apply a stash and drop it"),
     ("stash apply", "apply a stash and keep it"),
     ("stash drop", "delete a stash"),
@@ -57,7 +60,7 @@ const REMOTES: [Entry; 6] = [
     ("fetch", "download from all remotes"),
     ("pull", "update this branch from its upstream"),
     ("push", "upload this branch"),
-    ("publish", "upload it under its own name, and follow that"),
+    ("publish", "upload this branch, and make that its upstream"),
     ("force-push", "overwrite the remote branch"),
     ("cancel", "stop a hook, fetch, pull or push"),
 ];
@@ -99,7 +102,7 @@ pub async fn run(ctx: Context<'_>, line: &str) -> Outcome {
         ("operation", "") => match Operation::read(&ctx.at.root).await? {
             Some(it) if it.kind == OperationKind::Merge => (it.title(), STEPS[..2].to_vec()),
             Some(it) => (it.title(), STEPS.to_vec()),
-            None => ("Start".into(), [&STARTS, &COMMITS[4..6]].concat()),
+            None => ("Merge or rebase".into(), [&STARTS, &COMMITS[4..6]].concat()),
         },
         _ => return dispatch(ctx, line).await,
     };

@@ -26,7 +26,7 @@ pub async fn run(ctx: Context<'_>, activity: &str, git: Program) -> Outcome<Ende
     let hint = ctx
         .call
         .is_interactive()
-        .then_some("k in the git menu cancels");
+        .then_some("connecting to the remote; `Git cancel` stops that");
     top_row.borrow_mut().notify(hint);
 
     let mut running = Running::new(&git, process);

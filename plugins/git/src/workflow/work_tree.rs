@@ -1,9 +1,6 @@
 //! Keeps the buffers in step with the files that git changes.
 
-use std::collections::BTreeSet;
-
-use apex_sdk::proposals;
-use apex_sdk::{BufferInfo, Error, Event, Result, editor, files, session};
+use apex_sdk::{BufferInfo, Result, session};
 
 use super::context::{Change, Context, Outcome, Stop, fail};
 use crate::file::File;
@@ -13,10 +10,7 @@ use crate::recording::{Reach, Risk};
 use crate::repository::Repository;
 use crate::state::Stash;
 use crate::status::{Section, Status};
-use crate::{ask, program, risk, running, tasks};
-
-/// How long keys wait for a reload. One that fails has no event, and apex reports it.
-const RELOAD_MS: u64 = 3000;
+use crate::{ask, buffer, program, risk, running};
 
 /// Runs a git command that changes files. Buffers are saved before it, and reloaded after it.
 pub async fn change(
@@ -94,9 +88,9 @@ pub async fn save(ctx: Context<'_>, only: Option<&[&Path]>) -> Outcome<()> {
     if !ctx.call.is_interactive() {
         return fail(format!("{problem}; save first"));
     }
-    ctx.confirm(&problem, "Save and go on").await?;
+    ctx.confirm(&problem, "Save and continue").await?;
     for (buffer, path) in unsaved() {
-        if let Err(error) = put(&buffer).await {
+        if let Err(error) = buffer::save(&buffer).await {
             return fail(format!("cannot save {path}: {}", error.message));
         }
     }
@@ -105,27 +99,7 @@ pub async fn save(ctx: Context<'_>, only: Option<&[&Path]>) -> Outcome<()> {
 
 /// Reloads the changed files now, so that the user's next key finds their new text.
 pub async fn reload(at: &Repository) {
-    let mut waiting = BTreeSet::new();
-    for (buffer, _) in buffers(at, false) {
-        if is_outdated(&buffer) && files::kind(&buffer.name) == Ok(1) {
-            let reload =
-                proposals::propose(&[proposals::Change::GetIfClean((buffer.id, buffer.version))]);
-            waiting.extend(reload.map(|_| buffer.id));
-        }
-    }
-    if waiting.is_empty() {
-        return;
-    }
-    let Ok(timeout) = tasks::timer(RELOAD_MS) else {
-        return;
-    };
-    let reloaded = tasks::until(|event| {
-        if let Event::Saved(saved) = event {
-            waiting.remove(&saved.buffer);
-        }
-        (waiting.is_empty() || *event == timeout).then_some(())
-    });
-    reloaded.await;
+    buffer::reload(buffers(at, false).into_iter().map(|(buffer, _)| buffer)).await;
 }
 
 /// Prepares a command that discards all changes, staged or not. Returns its whole risk.
@@ -155,29 +129,6 @@ pub fn check_resolved(status: &Status) -> Outcome<()> {
     };
     let path = &item.path;
     fail(format!("{path} has a conflict; resolve and stage it first"))
-}
-
-/// Saves a buffer and waits for the write, which a proposal would only start.
-async fn put(buffer: &BufferInfo) -> Result {
-    if is_outdated(buffer) {
-        return Err(Error::failed(
-            "it changed on disk; choose `Get` or `Merge` first",
-        ));
-    }
-    let window = session::windows()
-        .into_iter()
-        .find(|it| it.body == buffer.id);
-    let window = window.ok_or_else(|| Error::failed("it has no window; open it first"))?;
-    tasks::finished(editor::execute(window.id, "Put")?).await?;
-    if session::buffer(buffer.id)?.is_modified() {
-        return Err(Error::failed("it was edited meanwhile; try again"));
-    }
-    Ok(())
-}
-
-fn is_outdated(buffer: &BufferInfo) -> bool {
-    let settings = buffer.settings().unwrap_or_default();
-    settings.contains_key("outdated")
 }
 
 fn buffers(at: &Repository, is_modified: bool) -> Vec<(BufferInfo, Path)> {

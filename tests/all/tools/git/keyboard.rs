@@ -22,8 +22,10 @@ pub(super) fn menu(editor: &mut Editor, key: &str) {
 
 /// Hides the panel, without which the comparison does not follow its file.
 fn freeze_diff(editor: &mut Editor) {
-    // The status says this once the comparison has the keyboard.
-    editor.ui.wait_for("[read-only]");
+    // The command line opens once the comparison has the keyboard.
+    editor.ui.keys("\x1b[19~frozen");
+    editor.ui.wait_for("frozen");
+    editor.ui.keys("\x1b[19~");
     editor.ui.keys("\x1bf");
     editor.ui.wait_gone("Changed 1");
     // These run more of git than a refresh that had already begun.

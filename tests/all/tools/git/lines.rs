@@ -1,13 +1,15 @@
 //! Staging and discarding parts of files, in their windows and in the panel's comparison.
 
 use apex_tests::harness::history::History;
-use apex_tests::harness::pty::Pty;
+use apex_tests::harness::pty::{Button, Pty};
 use apex_tests::harness::{Editor, Peer};
 
+use super::conflicts::click;
 use super::keyboard::menu;
 use super::staging::{open, refuse, run};
-use super::workflow::{choose, sh, start, wait_output};
+use super::workflow::{answer, choose, sh, start, wait_output};
 use super::{open_trusted, wait_sign};
+use crate::e2e::TO_END;
 
 pub(super) const DOWN: &str = "\x1b[B";
 const SELECT_LINE: &str = "\x1b[1;2B";
@@ -96,6 +98,42 @@ fn the_comparison_moves_lines_of_either_side_byte_for_byte() {
 }
 
 #[test]
+fn the_working_side_is_edited_and_its_hunks_have_buttons() {
+    let mut editor = start(&[
+        r"git config core.autocrlf true; printf 'one\r\nsame\r\n' >b; git add b; git commit -m b
+        printf 'ONE\r\nsame\r\n' >b; echo other >c",
+    ]);
+    menu(&mut editor, "g");
+    answer(
+        &mut editor,
+        "[Stage] [Discard]",
+        &format!("d{TO_END}typed\r"),
+    );
+    let second_hunk = |editor: &Editor, label| {
+        editor.ui.wait("the new hunk's buttons", |screen| {
+            screen.find_from(label, screen.find("same")?.1)
+        })
+    };
+
+    // Discarding unsaved text is an edit, which Undo takes back.
+    let cell = second_hunk(&editor, "[Discard]");
+    editor.ui.click(Button::B1, cell);
+    editor.ui.wait_gone("typed");
+    editor.ui.keys("\x1a");
+    let cell = second_hunk(&editor, "[Stage]");
+    editor.ui.click(Button::B1, cell);
+    wait_output(&editor, "git show :b", "one\nsame\ntyped");
+    assert_eq!(sh(&editor.home, "cat b"), "ONE\r\nsame");
+
+    // The panel would stage another text than the one beside it.
+    editor.ui.keys(&format!("{KEYS}qs"));
+    editor.ui.wait_for("b has unsaved changes");
+    editor.home.ok(&["put", "b"]);
+    click(&mut editor, "[Stage]");
+    wait_output(&editor, "git show :b", "ONE\nsame\ntyped");
+}
+
+#[test]
 fn a_new_file_is_staged_and_unstaged_line_by_line() {
     let mut editor = start(&["seq 3 >'b *'; chmod +x b*"]);
     menu(&mut editor, "g");
@@ -123,7 +161,7 @@ fn the_comparison_follows_the_row_and_the_file_in_each_ui() {
     let mut second = Pty::apex(&editor.home, &["a"]);
     second.wait_for("alpha");
     second.keys("\x1bMg");
-    second.wait_for("on disk");
+    second.wait_for("working copy");
     editor.ui.keys(&format!("{KEYS}s"));
     wait_output(&editor, "git diff --cached --name-only", "b");
 }
@@ -132,11 +170,11 @@ fn the_comparison_follows_the_row_and_the_file_in_each_ui() {
 fn two_uis_that_ask_for_the_comparison_at_once_both_go_on() {
     let mut editor = start(&["echo alpha >>a; echo beta >b"]);
     menu(&mut editor, "g");
-    editor.ui.wait_for("on disk");
+    editor.ui.wait_for("working copy");
     let mut second = Pty::apex(&editor.home, &["a"]);
     second.wait_for("alpha");
     second.keys("\x1bMg");
-    second.wait_for("on disk");
+    second.wait_for("working copy");
     let mut uis = [&mut editor.ui, &mut second];
     for round in 0..10 {
         // The command line opens only once the command has finished.

@@ -330,7 +330,7 @@ fn a_rebase_is_pushed_with_a_lease_on_the_commit_that_was_shown() {
     menu(&mut editor, "m");
     editor.ui.keys("rebase\rmain\r");
     choose(&mut editor, "has been pushed", 1);
-    answer(&mut editor, "theirs: topic", "\r");
+    editor.ui.wait_for("theirs: topic");
     menu(&mut editor, "a");
     // Staging follows the save at once, as it does for a user on a slow link.
     editor.ui.keys(&format!("{PUT}\x1bMS"));
