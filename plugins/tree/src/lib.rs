@@ -36,6 +36,7 @@ impl Tool for Tree {
         ("TreeCopy", "copy the selected files, to paste them"),
         ("TreeCut", "cut the selected files, to paste them"),
         ("TreePaste", "paste files into the current row's folder"),
+        ("TreeDuplicate", "copy the selected files beside themselves"),
         ("NewFile", "create a file or directory"),
         ("NewFolder", "create a directory"),
         ("RenameFile", "rename or move a file or directory"),
@@ -55,6 +56,10 @@ impl Tool for Tree {
             "TreeCopy" => self.hold(&call, Transfer::Copy),
             "TreeCut" => self.hold(&call, Transfer::Move),
             "TreePaste" => self.paste(&call),
+            "TreeDuplicate" => {
+                let sources = self.targets(&call)?;
+                self.operations.duplicate(&call, &sources)
+            }
             "TreeDrop" => {
                 let (sources, target) = (self.targets(&call)?, self.target(&call)?);
                 self.operations.drop_on(call, &sources, &target)

@@ -174,6 +174,22 @@ impl Operations {
         self.run(call, batch::transfer(sources, directory, how)?)
     }
 
+    /// Copies each file into its own directory.
+    pub fn duplicate(&mut self, call: &Call, sources: &[String]) -> Result<Progress> {
+        let mut by_directory: BTreeMap<String, Vec<String>> = BTreeMap::new();
+        for source in batch::outermost(sources) {
+            let directory = paths::split(&source).0.into();
+            by_directory.entry(directory).or_default().push(source);
+        }
+
+        let mut steps = Vec::new();
+        for (directory, sources) in &by_directory {
+            directories::check_writable(directory)?;
+            steps.extend(batch::transfer(sources, directory, Transfer::Copy)?);
+        }
+        self.run(call, steps)
+    }
+
     /// Takes any event, and returns the command that it ends, if any.
     pub fn handle(&mut self, event: &Event) -> Option<Ended> {
         match event {
