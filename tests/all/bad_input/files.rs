@@ -67,11 +67,8 @@ fn a_file_with_any_bytes_is_shown_edited_and_put_back_byte_for_byte() {
 fn a_directory_opens_as_a_listing_and_is_not_put() {
     let home = Home::new();
     home.file("a.txt", b"");
-    let pty = Pty::apex(&home, &[text(&home.files())]);
-    pty.wait_tag(&format!("{}/", text(&home.files())));
-    let (x, y) = pty.wait_for("a.txt");
-    let mut pty = pty;
-    pty.click(Button::B1, (x, y));
+    let mut pty = Pty::apex(&home, &[text(&home.files())]);
+    pty.wait_for("a.txt");
     pty.keys(PUT);
     pty.wait_for("this is not a file");
 }

@@ -315,7 +315,7 @@ fn what_was_typed_and_did_not_arrive_is_shown_on_its_own_machine_only() {
     let left = || fs::read_dir(&spool).unwrap().count();
     assert_eq!(left(), 1);
     let mut pty = machines.screen(&[]);
-    pty.wait_tag("/files/");
+    pty.wait_for("New here?");
     pty.keys(EXIT);
     assert_eq!(pty.end().0, 0);
     assert_eq!(left(), 1, "the daemon here has no such session");

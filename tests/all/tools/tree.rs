@@ -75,6 +75,7 @@ fn the_tree_follows_the_disk_and_git_and_opens_any_name() {
     editor.ui.keys(TREE);
     editor.ui.wait_for("next.txt");
     assert!(!editor.ui.text().contains("at-12:30"));
+    assert!(!editor.ui.text().contains("▸ .git"));
     editor.home.file("src/next.txt", b"changed\n");
     editor.home.file("src/evil\x1b[2J\nname", b"");
     editor.ui.wait_for("next.txt M");
@@ -296,6 +297,22 @@ fn selected_files_are_copied_moved_and_deleted_together() {
     editor.ui.wait_for("main-copy.txt");
     editor.ui.wait_gone("next");
     assert_eq!(fs::read_dir(files.join("out")).unwrap().count(), 0);
+
+    editor.ui.keys("/main.txt\r");
+    editor.command("TreeDuplicate");
+    editor.ui.wait_for("main-copy2.txt");
+}
+
+#[test]
+fn the_first_screen_has_the_tree_until_a_file_is_opened_from_elsewhere() {
+    let mut editor = project(true);
+    editor.command("Del");
+    editor.ui.wait_for("▸ src");
+    editor.ui.wait_for("Recent files");
+
+    editor.ui.keys(&format!("{DOWN}\r!"));
+    wait_text(&editor, "src/main.txt", "!the main file\n");
+    editor.ui.wait_gone("▸ out");
 }
 
 #[test]

@@ -135,6 +135,8 @@ fn a_panel_keeps_its_rows_side_and_width() {
     dock.activate = "TreeOpen";
     assert_eq!(records::DOCK.get(panel), Some(dock));
 
+    // A panel is shown only while its tool is installed. Without a grant, that changes no row.
+    home.install("tree");
     let ui = open_project(&home);
     ui.wait("a panel of 37 columns at the left", |screen| {
         let (x, y) = screen.find("▾ src")?;

@@ -14,6 +14,10 @@ const WIDTH_MIN: u16 = 12;
 pub(crate) const SCREEN_WIDTH_MIN: u16 = 56;
 /// The tag and the rows of a panel at the bottom that has no size of its own.
 const HEIGHT_DEFAULT: u16 = 11;
+/// The rows of a panel at the bottom that has never had more.
+pub(crate) const SHORT_ROW_COUNT: u16 = 3;
+/// The rows of a console's field, with the status above it.
+const FIELD_HEIGHT: u16 = 3;
 
 /// A tool's panel.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -24,6 +28,24 @@ pub(crate) struct Docked {
     pub(crate) side: Side,
     /// The size that the tool prefers, or 0.
     pub(crate) size: u16,
+    /// Whether [`SHORT_ROW_COUNT`] rows are enough for it.
+    pub(crate) is_short: bool,
+}
+
+impl Docked {
+    /// Returns the rows that it wants at the bottom, with its tag, and its hints or its field.
+    fn height(&self) -> u16 {
+        let full = match self.size {
+            0 => HEIGHT_DEFAULT,
+            size => size.saturating_add(1 + u16::from(self.field.is_none())),
+        };
+        if !self.is_short {
+            return full;
+        }
+
+        let below = self.field.map_or(1, |_field| FIELD_HEIGHT);
+        full.min(1 + SHORT_ROW_COUNT + below)
+    }
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -72,12 +94,9 @@ impl Docks {
         self.panels.iter().filter(move |it| it.side == side)
     }
 
-    /// Returns the rows that the panels at the bottom want, with their tags and hints.
+    /// Returns the rows that the panels at the bottom want.
     pub(crate) fn height(&self) -> u16 {
-        let heights = self.at(Side::Bottom).map(|it| match it.size {
-            0 => HEIGHT_DEFAULT,
-            size => size.saturating_add(1 + u16::from(it.field.is_none())),
-        });
+        let heights = self.at(Side::Bottom).map(Docked::height);
         heights.max().unwrap_or(0)
     }
 
@@ -173,6 +192,7 @@ mod tests {
             field: None,
             side,
             size: 25,
+            is_short: false,
         });
         docks.panels = panels.into();
         let centre = docks.centre(Rect {

@@ -4,7 +4,7 @@ use apex_commands::exec::{Engine, Kind};
 use apex_replica::ids::Millis;
 
 use super::Router;
-use crate::app::commands::running::Goal;
+use crate::app::commands::running::{Awaited, Goal};
 use crate::app::overlay::protected::question::Question;
 use crate::app::part::Part;
 use crate::app::sync::exit;
@@ -147,7 +147,8 @@ impl Router {
         panes::update(ws);
         self.hints.update(ws, &mut self.bindings);
         if self.startup.is_finished() {
-            self.overlays.start.update(ws, &self.bindings);
+            let awaits_tool = self.running.wait(&self.commands.engine) == Some(Awaited::Tool);
+            self.overlays.start.update(ws, &self.bindings, awaits_tool);
         }
         self.overlays.hover.advance(ws);
         if !self.overlays.has_keyboard() {

@@ -39,6 +39,10 @@ impl Tool {
         }
     }
 
+    pub(super) fn offer(world: &mut World, command: &str) {
+        set(world, COMMAND.at(command).set(("tree", "")));
+    }
+
     fn propose(&mut self, world: &mut World, changes: Vec<Change>) {
         self.proposal_count += 1;
         let proposal = Proposal {
@@ -304,6 +308,48 @@ fn the_current_row_stays_in_view_unless_the_user_scrolls_away() {
 }
 
 #[test]
+fn a_panel_takes_room_as_it_fills_and_does_not_give_it_back() {
+    let mut world = project(100, 30, &["a.rs"]);
+    let mut tool = Tool::start(&mut world);
+    let mut docking = docking("+tree", Side::Bottom);
+    docking.takes_focus = false;
+    tool.show(&mut world, docking, "");
+    assert_eq!(visible(&world, 0), "*a.rs 100x28");
+
+    for (added, expected) in [
+        (" 1\n", "*a.rs 100x23, +tree 100x5"),
+        (" 2\n 3\n", "*a.rs 100x23, +tree 100x5"),
+        (" 4\n", "*a.rs 100x17, +tree 100x11"),
+    ] {
+        tool.edit(&mut world, Span::at(0), added);
+        assert_eq!(visible(&world, 0), expected);
+    }
+    tool.edit(&mut world, Span::new(0, 12), "");
+    assert_eq!(visible(&world, 0), "*a.rs 100x17, +tree 100x11");
+}
+
+#[test]
+fn the_panel_of_a_removed_tool_goes_once_the_focus_has_left_it() {
+    let (mut world, _) = with_tree(80, 25, TREE);
+    world.describe("tree", |_card| {});
+    let mut out = Vec::new();
+    let authority = &mut world.authority;
+    authority.disconnect(world.now, CONNECTION, &mut out);
+    authority.detach_former_tool(world.now, "tree", &mut out);
+    world.deliver(out);
+    world.act(0, "key Esc");
+    assert_eq!(visible(&world, 0), "*a.rs 54x23, +tree 26x23");
+
+    world.act(0, "key Alt-Left");
+    let removal = TOOL_CARD.at("tree").clear().into();
+    world.authority.node_mut().append_meta(removal).unwrap();
+    world.pass(0);
+    assert_eq!(visible(&world, 0), "a.rs 54x23, *+tree 26x23");
+    world.act(0, "key Esc");
+    assert_eq!(visible(&world, 0), "*a.rs 80x23");
+}
+
+#[test]
 fn panels_stack_resize_and_survive_a_takeover() {
     let (mut world, mut tool) = with_tree(120, 32, TREE);
     world.act(0, "key End");
@@ -314,7 +360,7 @@ fn panels_stack_resize_and_survive_a_takeover() {
     ] {
         let mut docking = docking(name, side);
         docking.takes_focus = false;
-        tool.show(&mut world, docking, "");
+        tool.show(&mut world, docking, &" \n".repeat(4));
     }
     let all = "a.rs 56x19, +s 56x11, *+tree 32x30, +r 32x30";
     assert_eq!(visible(&world, 0), all);

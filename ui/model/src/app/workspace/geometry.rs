@@ -1,6 +1,7 @@
 //! The screen layout, cached so that hidden windows cost nothing per key.
 
 pub(crate) mod catalog;
+mod filling;
 mod fronts;
 pub(crate) mod names;
 pub(crate) mod panes;
@@ -165,7 +166,8 @@ impl Geometry {
 
     /// Chooses what the top row shows.
     pub(crate) fn follow_focus(&mut self, focus: Option<ViewId>) {
-        let is_empty = self.visible.columns.is_empty();
+        // With a status row, an empty screen is the first screen.
+        let is_empty = self.visible.columns.is_empty() && !self.options.has_status_row;
         self.top = match focus {
             _ if self.options.layout == Layout::Columns => Some(ViewId::Top),
             Some(tag @ (ViewId::Top | ViewId::Column(_))) => Some(tag),

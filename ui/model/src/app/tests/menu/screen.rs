@@ -175,15 +175,75 @@ fn a_project_without_a_file_shows_its_keys_and_its_recent_and_changed_files() {
     answer_last(&mut world, Packet::Finished(report).to_answer());
     let text = screen(&world, 0).join("\n");
     for shown in [
-        "Ctrl-K  ",
+        "  Ctrl-K\n",
         "Search project",
         "Recent files",
         "b.rs",
         "Changed files",
-        "sub/",
     ] {
         assert!(text.contains(shown), "{shown}\n{text}");
     }
+    assert!(!text.contains("sub/"), "the tree shows the folder");
     world.keys("Tab Up Enter");
     assert!(world.screen_has("changed") && !world.screen_has("Recent files"));
+}
+
+/// Returns a project without tools, whose two files have been closed.
+fn first_screen(width: u16, height: u16) -> World {
+    let mut world = project(width, height, &["b.rs", "a.rs"]);
+    home::set(&mut world.uis[0].app.ws, "/t", "/t");
+    world.keys("Ctrl-K c Ctrl-K c");
+    world
+}
+
+#[test]
+fn the_first_screen_fits_any_size_and_its_files_can_be_clicked() {
+    for (width, height) in [(40, 12), (80, 24), (250, 70)] {
+        let mut world = first_screen(width, height);
+        let (left, _) = world.find(0, "Recent files");
+        let (word, _) = world.find(0, "tutor");
+        assert_eq!(left, width - word - 5, "it is in the middle of {width}");
+        assert_eq!(screen(&world, 0)[0].split_whitespace().count(), 1);
+        assert_eq!(world.screen_has("sub/"), height > 12);
+
+        world.act(0, "b1 b.rs");
+        assert!(world.screen_has("B.RS"));
+    }
+}
+
+#[test]
+fn keys_on_the_first_screen_choose_a_file_or_uncover_the_listing() {
+    for (setting, keys, expected) in [
+        ("standard", "Down Down Enter", "B.RS"),
+        ("standard", "Enter Enter", "A.RS"),
+        ("standard", "j", "ja.txt"),
+        ("vim", "j j k Enter", "A.RS"),
+        ("vim", "Down Tab Enter", "B.RS"),
+        ("vim", "i j", "ja.txt"),
+    ] {
+        let mut world = first_screen(80, 24);
+        world.set("keys", setting);
+        world.keys(keys);
+        assert!(world.screen_has(expected), "{setting}: {keys}");
+    }
+}
+
+#[test]
+fn the_tree_goes_with_the_first_screen_unless_the_user_has_been_in_it() {
+    for is_entered in [false, true] {
+        let mut world = first_screen(100, 30);
+        let mut tool = Tool::start(&mut world);
+        Tool::offer(&mut world, "Tree");
+        let mut docking = docking("+tree", Side::Left);
+        docking.takes_focus = false;
+        tool.show(&mut world, docking, " README\n");
+        assert!(world.screen_has("README") && !world.screen_has("sub/"));
+
+        if is_entered {
+            world.keys("Alt-Left Esc");
+        }
+        world.keys("Down Enter");
+        assert!(world.screen_has("A.RS"));
+        assert_eq!(world.text_of("+tree").is_some(), is_entered);
+    }
 }

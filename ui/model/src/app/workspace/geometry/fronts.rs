@@ -104,6 +104,7 @@ mod tests {
             field: None,
             side: Side::Bottom,
             size: 0,
+            is_short: false,
         };
         let state = State::default();
         let front = |fronts: &mut Fronts, mut output, focus| {

@@ -7,18 +7,22 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use apex_replica::ids::{ViewId, WindowId};
 use apex_replica::model::buffer::Buffer;
+use apex_replica::model::entry::BufferKind;
 use apex_replica::model::panel::Side;
-use apex_replica::model::records::{CONSOLE_CLOSED, PANEL_SIZES, SHOWN_PANES, USER_PROJECT};
+use apex_replica::model::records::{
+    CONSOLE_CLOSED, PANEL_SIZES, SHOWN_PANES, TOOL_CARD, TOOLS_UNLISTED, USER_PROJECT,
+};
 use apex_replica::model::state::State;
 
 use super::catalog::{Catalog, is_help, last_component, terminal_project};
+use super::filling::Filling;
 use super::fronts::Fronts;
 use super::names::{self, transcript_of};
 use super::recent::RecentWindows;
 use crate::layout::docks::{Docked, Docks};
 use crate::layout::panes::Arrangement;
 use crate::layout::tree::{Axis, PANE_COUNT_MAX, Tree};
-use crate::view::metrics::text_of;
+use crate::view::metrics::{Options, text_of};
 
 #[derive(Debug, Default)]
 pub(crate) struct Panes {
@@ -38,7 +42,9 @@ pub(crate) struct Panes {
     help: Option<WindowId>,
     /// The panels of tools, and whether this UI shows each.
     docks: BTreeMap<WindowId, bool>,
+    fillings: BTreeMap<WindowId, Filling>,
     fronts: Fronts,
+    first_screen: Option<WindowId>,
     /// Whether the windows that open now are another UI's.
     pub(crate) ignores_new: bool,
     /// Whether this UI has set the session's arrangement aside, and so must not store its own.
@@ -49,6 +55,11 @@ pub(crate) struct Panes {
 impl Panes {
     pub(crate) const fn active(&self) -> Option<WindowId> {
         self.active
+    }
+
+    /// Returns the listing that the first screen covers.
+    pub(crate) const fn first_screen(&self) -> Option<WindowId> {
+        self.first_screen
     }
 
     /// Returns the terminal that takes the place of a closed window, if that was one too.
@@ -127,20 +138,40 @@ impl Panes {
         let kept = focus.or(self.active);
         self.shown.zoomed.take_if(|zoomed| Some(*zoomed) != kept);
 
+        self.first_screen = project.and_then(|root| self.only_listing(state, root));
         if !self.is_isolated {
             // Waiting for the project would shift the tabs under the pointer once it is known.
             let root = project.or_else(|| USER_PROJECT.get(top));
-            self.list_first_screen(state, root.unwrap_or_else(|| state.user_directory()));
+            for directory in root.into_iter().chain([state.user_directory()]) {
+                self.list_while_shown(state, directory);
+            }
         }
     }
 
-    /// The listing of the root is the first screen, so it has a tab only while it is shown.
-    fn list_first_screen(&mut self, state: &State, root: &str) {
-        let Some(listing) = state.buffer_named(root) else {
+    /// Returns the only document, if it is the unedited listing with which apex starts.
+    fn only_listing(&self, state: &State, root: &str) -> Option<WindowId> {
+        let documents = &self.catalog.documents;
+        if documents.len() != 1 {
+            return None;
+        }
+
+        let window = *documents.first()?;
+        let buffer = body(state, window)?;
+        let is_first_screen = buffer.kind() == BufferKind::Directory
+            && buffer.undo_group().is_none()
+            && [root, state.user_directory()].contains(&buffer.name())
+            && Options::of(state).has_status_row;
+        is_first_screen.then_some(window)
+    }
+
+    /// The user has not asked for the listing with which apex starts, so it has a tab only while
+    /// it can be seen.
+    fn list_while_shown(&mut self, state: &State, directory: &str) {
+        let Some(listing) = state.buffer_named(directory) else {
             return;
         };
         if let [window] = Vec::from_iter(state.windows_of(listing))[..] {
-            let is_shown = self.shown.in_pane(window);
+            let is_shown = self.shown.in_pane(window) && self.first_screen != Some(window);
             self.catalog.set_listed(state, window, is_shown);
         }
     }
@@ -185,6 +216,7 @@ impl Panes {
         let focus = focus.map(whole);
         let all = &self.catalog.docked;
         self.docks.retain(|window, _| all.contains(window));
+        self.fillings.retain(|window, _| all.contains(window));
         // The panel of another root, such as a library's tree, replaces its counterpart.
         let name = |window| body(state, window).map(|buffer| last_component(buffer.name()));
         let focused = focus.filter(|window| all.contains(window)).and_then(name);
@@ -200,16 +232,20 @@ impl Panes {
                     return None;
                 }
                 let dock = state.any_dock_of(ViewId::Body(window))?;
-                let side = dock.side;
-                let size = dock.size;
                 let field = state.console_windows(window).map(|[_, field]| field);
-                let is_done =
-                    focus != Some(window) && field.is_some_and(|field| is_closed(state, field));
-                (!is_done).then_some(Docked {
+                let filling = self.fillings.entry(window).or_default();
+                *filling = Filling::of(state, window).max(*filling);
+
+                // The focus keeps even these, so that no key changes its target.
+                let is_useless = *filling == Filling::Empty
+                    || is_removed(state, dock.tool)
+                    || field.is_some_and(|field| is_closed(state, field));
+                (!is_useless || focus == Some(window)).then_some(Docked {
                     window,
                     field,
-                    side,
-                    size,
+                    side: dock.side,
+                    size: dock.size,
+                    is_short: *filling != Filling::Long,
                 })
             });
         docked.collect()
@@ -342,6 +378,14 @@ impl Panes {
 
 fn body(state: &State, window: WindowId) -> Option<&Buffer> {
     text_of(state, ViewId::Body(window)).map(|(_, buffer)| buffer)
+}
+
+/// Returns whether a panel's tool is no longer installed. The panel is then hidden, not deleted,
+/// because a tool's file is also missing while it is being rebuilt.
+fn is_removed(state: &State, tool: &str) -> bool {
+    let meta = state.meta();
+    let is_known = tool.is_empty() || TOOL_CARD.at(tool).exists(meta) || meta.has_tool(tool);
+    !is_known && TOOLS_UNLISTED.get(meta).is_none()
 }
 
 /// Returns whether a console's tool has closed it, and its field is empty.
