@@ -2,8 +2,10 @@
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
+use std::path::Path;
 
 use crate::proposals::{self, Change};
+use crate::types::WindowInfo;
 use crate::{
     BufferId, BufferInfo, Error, ErrorKind, Event, Progress, Result, Span, WindowId, desk, editor,
     files, input, session, tasks,
@@ -75,7 +77,8 @@ impl Call {
     }
 
     /// Returns the root of the project of the command's window, else of the focused window, else
-    /// of the newest one, else of the session. Requires `dir.read`.
+    /// of the newest one, else of the session. A window in the session's project counts as newer
+    /// than one elsewhere, such as a library's. Requires `dir.read`.
     pub fn project(&self) -> Result<String> {
         if let Ok(root) = self
             .current_body()
@@ -83,11 +86,23 @@ impl Call {
         {
             return Ok(root);
         }
+
+        let folders = self.folders();
+        let directory_of = |window: &WindowInfo| Some(session::buffer(window.body).ok()?.directory);
+        let is_in_project = |directory: String| {
+            (folders.iter()).any(|folder| Path::new(&directory).starts_with(folder))
+        };
         let mut windows = session::windows();
-        windows.sort_by_key(|window| window.focused);
-        let mut bodies = (windows.iter().rev()).filter_map(|it| session::buffer(it.body).ok());
-        let root = bodies.find_map(|body| files::root(&body.directory).ok());
-        let root = root.or_else(|| self.folders().into_iter().next());
+        windows.sort_by_cached_key(|window| {
+            (
+                window.focused,
+                directory_of(window).is_some_and(is_in_project),
+            )
+        });
+
+        let mut directories = windows.iter().rev().filter_map(directory_of);
+        let root = directories.find_map(|directory| files::root(&directory).ok());
+        let root = root.or_else(|| folders.into_iter().next());
         root.ok_or_else(|| {
             Error::failed("open a file in a project first; the home directory is not a project")
         })
