@@ -6,6 +6,10 @@ mod places;
 mod several;
 pub mod switches;
 
+pub mod moves;
+
+pub mod rename;
+
 pub mod actions;
 pub mod calls;
 pub mod completion;
@@ -17,10 +21,9 @@ pub mod highlights;
 pub mod hints;
 pub mod hover;
 pub mod lenses;
-pub mod moves;
+pub mod libraries;
 pub mod navigation;
 pub mod questions;
-pub mod rename;
 pub mod signature;
 pub mod sources;
 pub mod status;

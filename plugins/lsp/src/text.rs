@@ -1,5 +1,7 @@
 //! Converts between apex's code point offsets and a server's lines and columns.
 
+use std::collections::BTreeMap;
+
 use apex_sdk::{Span, Splice};
 use lsp_types::{Position, Range, TextEdit};
 use ropey::{Rope, RopeSlice};
@@ -185,6 +187,44 @@ pub fn word_at(text: &Rope, offset: u64) -> Span {
     (offset - before..offset + after).into()
 }
 
+/// Returns the first place of the one name that an edit has both defined and used, if there is one.
+///
+/// Servers do not say in any standard way what they have called an extracted variable or function.
+/// It is a word that the changed part did not have before, and now has more than once.
+pub fn new_name(old: &Rope, new: &Rope) -> Option<Span> {
+    let change = difference(old, new);
+    let start = word_at(new, change.at.q0).q0;
+    let new_end = change.at.q0 + change.text.chars().count() as u64;
+    let old_words = words(old, start, word_at(old, change.at.q1).q1);
+
+    let mut names = words(new, start, word_at(new, new_end).q1);
+    names.retain(|word, places| places.len() > 1 && !old_words.contains_key(word));
+    if names.len() > 1 {
+        // A new function also repeats keywords and types, which the rest of the file has too.
+        let known = words(old, 0, old.len_chars() as u64);
+        names.retain(|word, _| !known.contains_key(word));
+    }
+    let (_, places) = names.pop_first()?;
+    names.is_empty().then(|| places[0])
+}
+
+/// Returns the places of each word between two offsets.
+fn words(text: &Rope, mut offset: u64, end: u64) -> BTreeMap<String, Vec<Span>> {
+    let mut places = BTreeMap::<_, Vec<_>>::new();
+    let part = text.slice(offset as usize..end as usize).to_string();
+    for word in part.split(|c| !is_word(c)) {
+        let q1 = offset + word.chars().count() as u64;
+        if !word.is_empty() {
+            places
+                .entry(word.into())
+                .or_default()
+                .push(Span { q0: offset, q1 });
+        }
+        offset = q1 + 1;
+    }
+    places
+}
+
 /// Returns one splice that turns `old` into `new`.
 pub fn difference(old: &Rope, new: &Rope) -> Splice {
     let (old_len, new_len) = (old.len_chars(), new.len_chars());
@@ -291,5 +331,23 @@ mod tests {
         assert!(apply("abc", &overlapping).unwrap_err().contains("overlap"));
         let error = apply("a\rb\nc", &[edit([1, 0, 1, 1], "")]).unwrap_err();
         assert!(error.contains("line 1 has a carriage return"));
+    }
+
+    #[test]
+    fn the_name_of_what_was_extracted_is_found() {
+        for (old, new, expected) in [
+            ("f(a + 1)", "x := a + 1\nf(x)", Some((0, 1))),
+            ("new(é + 1)", "newVar := é + 1\nnew(newVar)", Some((0, 6))),
+            (
+                "int g; f(a+1)",
+                "int g; f(made(a)) int made(int a) a+1",
+                Some((9, 13)),
+            ),
+            ("f(a + 1)", "x, y := a, 1\nf(x + y)", None),
+            ("f(a + 1)", "f(b)", None),
+        ] {
+            let found = new_name(&old.into(), &new.into());
+            assert_eq!(found.map(|at| (at.q0, at.q1)), expected, "{new}");
+        }
     }
 }

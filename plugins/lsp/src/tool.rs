@@ -18,6 +18,7 @@ use crate::features::highlights::Highlights;
 use crate::features::hints::{self, Hints};
 use crate::features::hover::{self, PointerHovers};
 use crate::features::lenses::Lenses;
+use crate::features::libraries::LibraryWarnings;
 use crate::features::moves::Moves;
 use crate::features::navigation::find;
 use crate::features::signature::Signatures;
@@ -28,7 +29,7 @@ use crate::features::{
 };
 use crate::server::{Forwarded, Server, vue};
 use crate::tasks::{self, logged};
-use crate::workspace::Workspace;
+use crate::workspace::{Served, Workspace};
 
 #[derive(Default)]
 pub struct Lsp {
@@ -43,6 +44,7 @@ pub struct Lsp {
     highlights: Highlights,
     pointer_hovers: PointerHovers,
     moves: Moves,
+    library_warnings: LibraryWarnings,
 }
 
 impl Tool for Lsp {
@@ -91,7 +93,7 @@ impl Tool for Lsp {
         Ok(())
     }
 
-    fn command(&mut self, call: Call) -> Result<Progress> {
+    fn command(&mut self, mut call: Call) -> Result<Progress> {
         if let ("Lsp", Some(json)) = (call.name(), call.arguments().strip_prefix("query ")) {
             return query::run(call.clone(), json, &self.workspace);
         }
@@ -110,19 +112,13 @@ impl Tool for Lsp {
         if let ("Diagnostics", Some(ids)) = (call.name(), call.arguments().strip_prefix("--wait")) {
             return freshness::run(call.clone(), ids, &mut self.workspace);
         }
-        let body = call.body()?;
-        let navigates = matches!(
-            call.name(),
-            "Decl" | "Def" | "Hover" | "Impl" | "Refs" | "Type"
-        );
-        let supplier = self.workspace.supplier(&body).filter(|_| navigates);
-        let served = supplier.map_or_else(|| self.workspace.require(body.id), Ok);
+        if call.name() == "Diagnostics" {
+            return diagnostics::start(call, &mut self.workspace);
+        }
+        let served = self.served_for(&mut call);
         let served = fallback::servers_for(&call, served)?;
         let context = Rc::new(Context::new(call, served));
-        let (signatures, servers) = (
-            Rc::clone(&self.signatures),
-            self.workspace.servers().to_vec(),
-        );
+        let signatures = Rc::clone(&self.signatures);
         tasks::spawn(async move {
             let work = async {
                 match context.call.name() {
@@ -132,7 +128,6 @@ impl Tool for Lsp {
                     "Completions" => completion::list(&context).await,
                     "Decl" => find(&context, GotoDeclaration::METHOD, "declaration").await,
                     "Def" => find(&context, GotoDefinition::METHOD, "definition").await,
-                    "Diagnostics" => diagnostics::run(&context, &servers).await,
                     "Format" => format::run(&context).await,
                     "Hover" => hover::run(&context).await,
                     "Impl" => find(&context, GotoImplementation::METHOD, "implementations").await,
@@ -157,6 +152,7 @@ impl Tool for Lsp {
     fn event(&mut self, event: Event) -> Result {
         self.switches.event(&event);
         self.highlights.event(&event);
+        logged(self.library_warnings.event(&event, &self.workspace));
         let workspace = &mut self.workspace;
         match event {
             Event::Edited(edit) => workspace.edited(&edit),
@@ -216,6 +212,31 @@ impl Tool for Lsp {
         Ok(served.map_or(Progress::Done, |served| {
             self.format_on_put.before_put(put, served)
         }))
+    }
+}
+
+impl Lsp {
+    /// Returns the file and the servers for a command, or why there are none.
+    fn served_for(&mut self, call: &mut Call) -> Result<Served> {
+        // In a file without a server, a search of the text knows more than another language's.
+        let is_in_file = call.body().is_ok_and(|body| body.is_file());
+        if symbols::is_search(call)
+            && !is_in_file
+            && let Some(other) = self.workspace.any_served()
+        {
+            call.body_selection = (0..0).into();
+            return Ok(other);
+        }
+
+        let body = call.body()?;
+        let navigates = matches!(
+            call.name(),
+            "Decl" | "Def" | "Hover" | "Impl" | "Refs" | "Type"
+        );
+        if navigates && let Some(supplier) = self.workspace.supplier(&body) {
+            return Ok(supplier);
+        }
+        self.workspace.require(body.id)
     }
 }
 

@@ -13,6 +13,7 @@ mod pool;
 
 mod search;
 
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 use std::time::Duration;
@@ -153,6 +154,17 @@ impl Workspace {
             Some(served) if !is_due => Ok(served.clone()),
             _ => self.refresh(buffer, false),
         }
+    }
+
+    /// Returns the servers of all open files, for a request about the project. The one that was
+    /// used last comes first, with one of its files.
+    pub fn any_served(&self) -> Option<Served> {
+        let mut servers = self.servers().to_vec();
+        servers.retain(|server| !server.is_idle());
+        servers.sort_by_key(|server| Reverse(server.touched_at.get()));
+
+        let document = servers.first()?.documents().pop()?;
+        Some(Served { document, servers })
     }
 
     /// Returns the server that has supplied a buffer's text, and so need not be sent it.

@@ -4,14 +4,15 @@ use std::rc::Rc;
 
 use apex_sdk::{Error, Level, Result, Span, ask};
 use futures::future::join_all;
-use lsp_types::CodeActionTriggerKind;
 use lsp_types::request::{
     CodeActionRequest, CodeActionResolveRequest, ExecuteCommand, Request as _,
 };
+use lsp_types::{CodeActionKind, CodeActionTriggerKind};
 use serde_json::value::to_raw_value;
 use serde_json::{Value, json};
 
 use super::context::{Context, Need, notice, report};
+use super::rename;
 use crate::document::Document;
 use crate::edit::{Snapshot, Transaction};
 use crate::markup::one_line;
@@ -39,7 +40,7 @@ pub async fn run(context: &Context) -> Result {
         }
     }
     if actions.is_empty() {
-        return failure.map_or_else(|| context.nothing("no actions here"), Err);
+        return failure.map_or_else(|| context.nothing("no quick fix or refactoring here"), Err);
     }
     actions.sort_by_key(|action| {
         (
@@ -54,7 +55,16 @@ pub async fn run(context: &Context) -> Result {
         notice(Level::Warning, gap)?;
     }
     match (choose(context, &actions).await?, gap) {
-        (Some(action), _) => report(&context.call, &apply(context, action).await?),
+        (Some(action), _) => {
+            let before = context.document.current();
+            report(&context.call, &apply(context, action).await?)?;
+
+            let kind = action.body["kind"].as_str().unwrap_or_default();
+            if is_interactive && kind.starts_with(CodeActionKind::REFACTOR_EXTRACT.as_str()) {
+                rename::offer_for_new_name(context, before.text()).await?;
+            }
+            Ok(())
+        }
         (None, Some(gap)) if !is_interactive => Err(Error::failed(gap)),
         (None, _) => Ok(()),
     }
@@ -276,7 +286,6 @@ fn kind_in_words(kind: &str) -> &'static str {
     match kind.split('.').next() {
         Some("quickfix") => "fix",
         Some("refactor") => "refactoring",
-        Some("source") => "whole file",
         _ => "",
     }
 }

@@ -17,6 +17,8 @@ use crate::server::Server;
 use crate::workspace::Served;
 use crate::{tasks, text};
 
+pub const NONE_RUNNING: &str = "no language server is running; open a source file to start one";
+
 const RETRY_DELAY: Duration = Duration::from_millis(100);
 const NOTICE_TIME: Duration = Duration::from_secs(5);
 const WARNING_TIME: Duration = Duration::from_secs(30);
@@ -139,12 +141,8 @@ impl Context {
         highlighting::mark_popup(overlays::show_popup(&popup)?, &prose.blocks())
     }
 
-    /// Reports an empty result. A script gets an error; the user is spared the `+Errors` window.
     pub fn nothing(&self, message: &str) -> Result {
-        if self.call.is_interactive() {
-            return report(&self.call, message);
-        }
-        Err(Error::failed(message))
+        nothing(&self.call, message)
     }
 }
 
@@ -175,6 +173,14 @@ pub async fn ask(
             return Err(server.error("still indexing; try again when it has finished"));
         }
     }
+}
+
+/// Reports an empty result. A script gets an error; the user is spared the `+Errors` window.
+pub fn nothing(call: &Call, message: &str) -> Result {
+    if call.is_interactive() {
+        return report(call, message);
+    }
+    Err(Error::failed(message))
 }
 
 /// Shows a brief notice, or prints a line for a script.

@@ -4,11 +4,11 @@ use std::cmp::Reverse;
 use std::rc::Rc;
 use std::time::{Duration, Instant};
 
-use apex_sdk::{Result, Severity};
+use apex_sdk::{BufferInfo, Call, Error, Progress, Result, Severity};
 use futures::future::join_all;
 use serde::Deserialize;
 
-use super::context::{Context, report};
+use super::context::{NONE_RUNNING, nothing};
 use super::places::{Form, Locator, PLACE_COUNT_MAX, Place, Places, present};
 use crate::document::Document;
 use crate::markup::one_line;
@@ -17,6 +17,7 @@ use crate::protocol::{message, uri};
 use crate::server::diagnostics::Item;
 use crate::server::{Server, Status};
 use crate::tasks;
+use crate::workspace::{Served, Workspace};
 
 /// How long a script waits for pushed diagnostics. A server need not send unchanged ones.
 const PUSH_WAIT: Duration = Duration::from_secs(2);
@@ -27,18 +28,44 @@ const SILENCE_WAIT: Duration = Duration::from_secs(10);
 /// A failed overload in C++ can have hundreds of related places.
 const RELATED_COUNT_MAX: usize = 8;
 
-pub async fn run(context: &Context, all_servers: &[Rc<Server>]) -> Result {
-    // Other languages' servers that are down have said so, and may be of no interest here.
-    let mut servers = all_servers.to_vec();
-    servers.retain(|server| {
-        let is_own = context.servers.iter().any(|own| Rc::ptr_eq(own, server));
-        let is_down = matches!(server.status(), Status::Down(_));
-        is_own || !is_down
-    });
+/// Runs the command, in any window. A source file's own servers are started if need be.
+pub fn start(call: Call, workspace: &mut Workspace) -> Result<Progress> {
+    let file = call.current_body().ok().filter(BufferInfo::is_file);
+    let (own, absence) = match file.map(|file| workspace.require(file.id)) {
+        None => (None, None),
+        Some(Ok(served)) => (Some(served), None),
+        // A script would take the problems of other files for the whole answer.
+        Some(Err(error)) if !call.is_interactive() || error.is_not_allowed() => return Err(error),
+        Some(Err(error)) => (None, Some(error)),
+    };
+
+    let mut servers = workspace.servers().to_vec();
+    if let Some(own) = &own {
+        // Other languages' servers that are down have said so, and may be of no interest here.
+        servers.retain(|server| {
+            let is_own = own.servers.iter().any(|own| Rc::ptr_eq(own, server));
+            is_own || !matches!(server.status(), Status::Down(_))
+        });
+    }
+    Ok(call.spawn(async move |call| run(call, own, &servers, absence).await))
+}
+
+/// `absence` says why the command's file has no server.
+async fn run(
+    call: &Call,
+    own: Option<Served>,
+    servers: &[Rc<Server>],
+    absence: Option<Error>,
+) -> Result {
+    let own_server = own.as_ref().map(|own| &own.servers[0]);
+    let Some(first) = own_server.or(servers.first()) else {
+        return absence.map_or_else(|| nothing(call, NONE_RUNNING), Err);
+    };
 
     let mut failure = None;
-    if !context.call.is_interactive() {
-        let results = join_all(servers.iter().map(|server| refresh(server, context))).await;
+    if !call.is_interactive() {
+        let document = own.as_ref().map(|own| &own.document);
+        let results = join_all(servers.iter().map(|server| refresh(server, document))).await;
         failure = results.into_iter().find_map(Result::err);
     }
     let gap = failure.or_else(|| {
@@ -48,54 +75,66 @@ pub async fn run(context: &Context, all_servers: &[Rc<Server>]) -> Result {
     });
     let gap = gap.map(|error| error.message);
 
+    let places = list(servers, &first.project, call.is_interactive());
+    if places.items.is_empty() && call.is_interactive() {
+        absence.map_or_else(|| first.check_ready(), Err)?;
+        let message = gap.map_or("no problems found".into(), |gap| {
+            format!("no problems found yet: {gap}")
+        });
+        return nothing(call, &message);
+    }
+    present(call, &first.project, async { Ok(Places { gap, ..places }) }).await
+}
+
+/// Returns the problems, the most severe first. A script gets one line for each, and so no
+/// related places.
+fn list(servers: &[Rc<Server>], project: &str, has_related: bool) -> Places {
     let (mut found, mut total) = (Vec::new(), 0);
-    for server in &servers {
+    for server in servers {
         let mut locator = Locator::new(server);
         for (path, report) in server.diagnostics.borrow().all() {
             total += report.total;
             for item in &report.items {
-                let text = one_line(&describe(item));
                 let place = Place {
-                    text,
+                    text: one_line(&item.message),
                     ..locator.place(path, item.range.start)
                 };
-                // A script gets one line for each problem.
                 let mut related = Vec::new();
-                if context.call.is_interactive() {
+                if has_related {
                     related = related_places(item, &mut locator);
                 }
                 found.push((Reverse(item.severity), place, related));
             }
         }
     }
-    if found.is_empty() && context.call.is_interactive() {
-        context.servers[0].check_ready()?;
-        let message = gap.map_or("no diagnostics".into(), |gap| {
-            format!("no diagnostics yet: {gap}")
-        });
-        return report(&context.call, &message);
-    }
     found.sort();
     found.truncate(PLACE_COUNT_MAX);
     let omitted = total - found.len();
     found.dedup();
 
-    let mut items = Vec::new();
-    for (_, place, related) in found {
-        items.push(place);
-        items.extend(related.into_iter().map(|place| Place {
-            text: format!("related: {}", place.text),
-            ..place
-        }));
+    let (mut items, mut rows) = (Vec::new(), Vec::new());
+    let mut add = |sign: &str, kind: &str, place: Place| {
+        // The message needs the room. The preview's title has the whole path.
+        let name = place.path.rsplit('/').next().unwrap_or_default();
+        let label = format!("{sign} {name}:{}: {}", place.line, place.text);
+        rows.push((label, String::new()));
+
+        let text = format!("{kind}: {}", place.text);
+        items.push(Place { text, ..place });
+    };
+    for (Reverse(severity), place, related) in found {
+        add(sign(severity), name(severity), place);
+        for place in related {
+            add("  └", "related", place);
+        }
     }
-    let places = Places {
-        project: context.project().into(),
+    Places {
+        project: project.into(),
         items,
         omitted,
-        gap,
-        form: Form::Lines,
-    };
-    present(&context.call, context.project(), async { Ok(places) }).await
+        gap: None,
+        form: Form::Rows { rows, status: None },
+    }
 }
 
 /// Fails with the reason why a server may know of further problems.
@@ -147,17 +186,19 @@ fn patience(server: &Server, document: &Document) -> Duration {
 }
 
 /// Waits for the diagnostics of the current text, since a script may just have changed it.
-async fn refresh(server: &Server, context: &Context) -> Result {
+/// Without a file of its `own`, the command is about all that are open.
+async fn refresh(server: &Server, own: Option<&Rc<Document>>) -> Result {
     server.ready().await?;
     let is_idle = || server.progress.borrow().is_idle();
     let was_idle = is_idle();
-    if pull(server, context).await? && was_idle && is_idle() {
+    if pull(server, own).await? && was_idle && is_idle() {
         return Ok(());
     }
 
+    let awaited = own.map_or_else(|| server.documents(), |own| vec![Rc::clone(own)]);
     let is_current = || {
-        let own = server.document(&context.document.file.path);
-        own.is_none_or(|document| server.diagnostics.borrow().is_current(&document))
+        let mut open = (awaited.iter()).filter_map(|document| server.document(&document.file.path));
+        open.all(|document| server.diagnostics.borrow().is_current(&document))
     };
     tasks::timeout(PUSH_WAIT, server.changed.wait_until(is_current)).await;
     let is_down = || matches!(server.status(), Status::Down(_));
@@ -176,17 +217,19 @@ async fn refresh(server: &Server, context: &Context) -> Result {
         tasks::timeout(wait, server.changed.wait_until(is_done)).await;
     }
 
-    if !pull(server, context).await? {
-        await_second_report(server, &context.document).await;
+    if !pull(server, own).await? {
+        for document in &awaited {
+            await_second_report(server, document).await;
+        }
     }
     Ok(())
 }
 
 /// Returns false if the server only pushes diagnostics.
-async fn pull(server: &Server, context: &Context) -> Result<bool> {
+async fn pull(server: &Server, own: Option<&Rc<Document>>) -> Result<bool> {
     let mut is_pulled = true;
     for document in server.documents() {
-        let is_own = document.buffer == context.document.buffer;
+        let is_own = own.is_none_or(|own| own.buffer == document.buffer);
         if is_own || !server.diagnostics.borrow().is_current(&document) {
             is_pulled &= server.pull_diagnostics(&document).await?;
         }
@@ -230,11 +273,23 @@ pub fn related_places(item: &Item, locator: &mut Locator<'_>) -> Vec<Place> {
 }
 
 pub fn describe(item: &Item) -> String {
-    let severity = match item.severity {
+    format!("{}: {}", name(item.severity), item.message)
+}
+
+/// These are the signs of the status row.
+const fn sign(severity: Severity) -> &'static str {
+    match severity {
+        Severity::Error => "●",
+        Severity::Warning => "▲",
+        Severity::Information | Severity::Hint => "·",
+    }
+}
+
+const fn name(severity: Severity) -> &'static str {
+    match severity {
         Severity::Error => "error",
         Severity::Warning => "warning",
         Severity::Information => "information",
         Severity::Hint => "hint",
-    };
-    format!("{severity}: {}", item.message)
+    }
 }

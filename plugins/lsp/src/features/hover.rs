@@ -86,7 +86,7 @@ pub async fn run(context: &Context) -> Result {
         parts.extend(hover.map(|hover| markup::hover(hover.contents)));
     }
     match markup::paragraphs(parts) {
-        prose if prose.text.is_empty() => context.nothing("no information here"),
+        prose if prose.text.is_empty() => context.nothing("no documentation here"),
         prose => context.show_prose(&prose),
     }
 }

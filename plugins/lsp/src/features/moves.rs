@@ -243,7 +243,7 @@ impl Plan {
             && answer.is_ok()
         {
             let message = format!("imports were not updated: {gap}");
-            logged(notice(Level::Warning, &message));
+            logged(notice(Level::Info, &message));
             return Err(Error::failed(message));
         }
         answer

@@ -112,8 +112,8 @@ pub enum Form {
     Lines,
     /// The texts are names, which the query should match instead of the paths.
     Names,
-    /// The definitions in one file.
-    Outline {
+    /// As the command has laid them out.
+    Rows {
         /// The label and the detail of each place.
         rows: Vec<(String, String)>,
         status: Option<String>,
@@ -179,7 +179,7 @@ impl Places {
 
         if let Some(why) = self.shortfall(self.omitted) {
             overlays::set_status(picker, &why)?;
-        } else if let Form::Outline {
+        } else if let Form::Rows {
             status: Some(status),
             ..
         } = &self.form
@@ -202,7 +202,7 @@ impl Places {
         let (label, detail) = match &self.form {
             Form::Lines => (format!("{address}: {}", place.text), String::new()),
             Form::Names => (place.text.clone(), address),
-            Form::Outline { rows, .. } => rows[index].clone(),
+            Form::Rows { rows, .. } => rows[index].clone(),
         };
         let location = Location {
             path: place.path.clone(),
@@ -260,11 +260,12 @@ pub async fn choose(call: &Call, title: &str, labels: &[String]) -> Result<Optio
 pub fn picker(call: &Call, project: &str) -> Picker {
     let title = match call.name() {
         "AllSymbols" => "Project symbols",
+        "Decl" => "Declarations",
         "Def" => "Definitions",
         "Diagnostics" => "Problems",
         "Impl" => "Implementations",
         "Refs" => "References",
-        "TypeDef" => "Type definitions",
+        "Type" => "Type definitions",
         name => name,
     };
     Picker {

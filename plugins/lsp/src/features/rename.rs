@@ -1,11 +1,13 @@
-//! `Rename`.
+//! `Rename`, and the offer to rename what a refactoring has extracted.
 
 use std::cell::Cell;
+use std::rc::Rc;
 use std::time::Duration;
 
-use apex_sdk::{Error, ErrorKind, Result, Span, ask};
+use apex_sdk::{Call, Error, ErrorKind, Result, Span, ask};
 use lsp_types::PrepareRenameResponse;
 use lsp_types::request::{PrepareRenameRequest, Rename, Request as _};
+use ropey::Rope;
 
 use super::context::{Context, Need, position_params, report};
 use super::moves;
@@ -15,6 +17,7 @@ use crate::protocol::types::WorkspaceEdit;
 use crate::server::Server;
 use crate::tasks;
 use crate::text;
+use crate::workspace::Served;
 
 const NOTHING: &str = "there is nothing to rename here";
 /// Keys wait for the prompt, so it opens without the answer of a slower server.
@@ -52,6 +55,28 @@ pub async fn run(context: &Context) -> Result {
     let summary = transaction.apply(changes).await?;
     moved.iter().for_each(|moved| server.report_move(moved));
     report(&context.call, &summary)
+}
+
+/// Asks for a better name than the one that a server has made up since the text was `before`.
+pub(super) async fn offer_for_new_name(context: &Context, before: &Rope) -> Result {
+    let Some(at) = text::new_name(before, context.document.current().text()) else {
+        return Ok(());
+    };
+    if context.server(Rename::METHOD).await.is_err() {
+        return Ok(());
+    }
+
+    let call = Call {
+        text: "Rename".into(),
+        argument: String::new(),
+        body_selection: at,
+        ..context.call.clone()
+    };
+    let served = Served {
+        document: Rc::clone(&context.document),
+        servers: context.servers.clone(),
+    };
+    run(&Context::new(call, served)).await
 }
 
 /// Finds out which name was at the cursor, so that the server's edits can be checked.

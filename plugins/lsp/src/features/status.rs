@@ -4,9 +4,9 @@ use std::rc::Rc;
 use std::time::{Duration, Instant};
 
 use apex_sdk::proposals::{self, Change};
-use apex_sdk::{Call, Error, Result, WindowId, session};
+use apex_sdk::{BufferInfo, Call, Error, Result, WindowId, session};
 
-use super::context::report;
+use super::context::{NONE_RUNNING, report};
 use crate::markup::clip;
 use crate::server::{Server, Status, lifecycle};
 use crate::tasks::{self, logged};
@@ -20,9 +20,10 @@ pub fn run(call: &Call, workspace: &mut Workspace) -> Result {
         .arguments()
         .split_once(' ')
         .unwrap_or((call.arguments(), ""));
-    let here = call.body().and_then(|buffer| workspace.require(buffer.id));
+    let file = call.body().ok().filter(BufferInfo::is_file);
+    let here = file.map(|file| workspace.require(file.id));
     let mut chosen = match &here {
-        Ok(served) if name.is_empty() => served.servers.clone(),
+        Some(Ok(served)) if name.is_empty() => served.servers.clone(),
         _ => workspace.servers().to_vec(),
     };
     chosen.retain(|server| name.is_empty() || server.config.name == name.trim());
@@ -32,21 +33,24 @@ pub fn run(call: &Call, workspace: &mut Workspace) -> Result {
                 Vec::from_iter(workspace.servers().iter().map(|server| describe(server)));
             lines.extend(workspace.warnings().cloned());
             lines.extend(
-                here.err()
+                here.and_then(Result::err)
                     .map(|error| error.message)
                     .filter(|why| !lines.contains(why)),
             );
+            if lines.is_empty() {
+                return report(call, NONE_RUNNING);
+            }
             show(call, &lines)
         }
         "restart" if name.is_empty() || !chosen.is_empty() => {
             workspace.configure()?;
-            if here.is_ok() || !name.is_empty() || !call.body().is_ok_and(|body| body.is_file()) {
+            if !name.is_empty() || here.is_none_or(|served| served.is_ok()) {
                 workspace.restart(|server| chosen.iter().any(|other| Rc::ptr_eq(server, other)));
             } else {
                 // This file had no server. Start it, and leave those of other files alone.
                 workspace.require(call.body()?.id)?;
             }
-            report(call, "restarting")
+            report(call, "restarting the language servers")
         }
         "log" | "stop" | "restart" if chosen.is_empty() => Err(Error::failed(
             "no such server has been started; `Lsp` lists them",
@@ -61,7 +65,7 @@ pub fn run(call: &Call, workspace: &mut Workspace) -> Result {
         }
         "stop" => {
             chosen.iter().for_each(lifecycle::stop);
-            report(call, "stopped")
+            report(call, "stopped the language servers")
         }
         _ => Err(Error::failed("usage: Lsp [log|restart|stop [SERVER]]")),
     }

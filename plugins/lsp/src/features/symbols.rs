@@ -4,7 +4,7 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use apex_sdk::overlays::{self, Picker};
-use apex_sdk::{OverlayEvent, Result, ask};
+use apex_sdk::{Call, OverlayEvent, Result, ask};
 use lsp_types::SymbolKind;
 use lsp_types::request::{DocumentSymbolRequest, Request as _, WorkspaceSymbolRequest};
 use serde_json::{Value, json};
@@ -22,13 +22,17 @@ use crate::tasks::{self, Slot};
 
 const QUERY_DELAY: Duration = Duration::from_millis(40);
 
+/// Returns whether a command searches the project's symbols, for which any window will do.
+pub fn is_search(call: &Call) -> bool {
+    call.name() == "AllSymbols" || call.name() == "Symbols" && !call.arguments().is_empty()
+}
+
 pub async fn run(context: &Rc<Context>) -> Result {
     let call = &context.call;
-    let arguments = call.arguments();
-    if arguments.is_empty() && call.name() == "Symbols" {
+    if !is_search(call) {
         return list_file(context).await;
     }
-    let mut query = arguments.to_owned();
+    let mut query = call.arguments().to_owned();
     if !call.is_interactive() {
         return present(call, context.project(), search(context, &query)).await;
     }
@@ -90,7 +94,7 @@ async fn list_file(context: &Context) -> Result {
             items,
             omitted,
             gap: None,
-            form: Form::Outline { rows, status },
+            form: Form::Rows { rows, status },
         })
     };
     present(&context.call, context.project(), outline).await

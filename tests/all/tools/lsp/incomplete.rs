@@ -3,6 +3,7 @@
 use std::{fs, thread};
 
 use apex_tests::harness::Editor;
+use apex_tests::harness::home::text;
 use serde_json::{Value, json};
 
 use super::scripted::{self, SOURCE, declare, on, publish, range, received, send, uri};
@@ -18,6 +19,19 @@ fn a_script_waits_for_the_first_report_after_a_restart() {
     let window = Window::open(&home, "a.x");
     send(&window, &[publish(&home, "before")]);
     assert_eq!(window.exec("Diagnostics"), "a.x:2:1: error: before\n");
+
+    // These commands are about the project, and need no file.
+    home.ok(&["open", text(&path(&home, ""))]);
+    let listing = Window {
+        id: home.window_id(text(&path(&home, ""))),
+        ..Window::open(&home, "a.x")
+    };
+    let location = json!({"uri": uri(&home, "b.x"), "range": range(0, 0, 3)});
+    let symbol = json!({"name": "one", "kind": 5, "location": location});
+    on(&home, "workspace/symbol", &json!({"result": [symbol]}));
+    assert_eq!(listing.exec("Diagnostics"), "a.x:2:1: error: before\n");
+    assert_eq!(listing.exec("AllSymbols one"), "b.x:1:1: one (class)\n");
+    assert_eq!(listing.exec("Lsp").lines().count(), 1);
 
     let late = json!({"wait": "gate", "send": [publish(&home, "after")]});
     on(&home, "textDocument/didOpen", &late);
@@ -64,7 +78,7 @@ fn results_from_a_server_that_is_indexing_are_marked() {
     let begin = progress(&json!({"kind": "begin", "title": "Indexing"}));
     send(&window, &[begin, publish(home, "so far")]);
 
-    for (command, row) in [("Diagnostics", "a.x:2: error"), ("AllSymbols", "Widget")] {
+    for (command, row) in [("Diagnostics", "● a.x:2: "), ("AllSymbols", "Widget")] {
         editor.command(command);
         editor.ui.wait_for(row);
         editor.ui.wait_for("incomplete: utf-16");

@@ -236,7 +236,30 @@ fn a_diagnostic_shows_its_related_places() {
     assert_eq!(window.exec("Diagnostics").lines().count(), 1);
 
     editor.command("Diagnostics");
-    editor.ui.wait_for("b.x:1: related: first");
+    editor.ui.wait_for("└ b.x:1: first defined");
+}
+
+#[test]
+fn an_extraction_asks_for_a_name() {
+    let mut editor = open();
+    let home = &editor.home;
+    let change = |all: &[Value]| json!({"documentChanges": [edits(home, "a.x", all)]});
+    let extraction = change(&[edit(0, 0, 3, "made = one\nmade")]);
+    let action = json!({"title": "Extract", "kind": "refactor.extract", "edit": extraction});
+    let renaming = change(&[edit(0, 0, 4, "mine"), edit(1, 0, 4, "mine")]);
+    on(
+        home,
+        "textDocument/codeAction",
+        &json!({"result": [action]}),
+    );
+    on(home, RENAME, &json!({"result": renaming}));
+
+    editor.ui.keys("\x1bq");
+    editor.ui.wait_for("Extract");
+    editor.ui.keys("\r");
+    editor.ui.wait_for("Rename to");
+    editor.ui.keys("mine\r");
+    wait_buffer(&editor, "a.x", "mine = one\nmine two\nthree\n");
 }
 
 #[test]
@@ -373,7 +396,7 @@ fn a_hung_server_is_reported_and_its_late_answer_is_not_followed() {
     cleared["params"]["diagnostics"] = json!([]);
     send(&window, &[cleared]);
     ui.keys("\x1bQ");
-    ui.wait_for("no diagnostics yet");
+    ui.wait_for("no problems found yet");
     send(&window, &[progress(json!({"kind": "end"}))]);
     ui.wait_gone("Indexing");
 }

@@ -299,6 +299,12 @@ fn a_library_stays_with_the_project_that_led_to_it_after_any_restart() {
     Peer::follow(&home).wait_buffer(&library, |it| {
         it.setting("tool.lsp.library-server").is_some()
     });
+    window.replace(0..0, " ");
+    Peer::follow(&home).wait(|peer| {
+        let mut notices = peer.state().meta().notices.values();
+        let warning = notices.find(|notice| notice.text.contains("c.x belongs to a library"));
+        warning.map(drop)
+    });
     source.exec("Lsp restart");
     window.exec("Hover");
     source.exec("Del");
