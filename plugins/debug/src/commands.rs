@@ -4,6 +4,7 @@ use std::cell::RefCell;
 
 use apex_sdk::{BufferInfo, Call, Error, Result, ask, files, panels, positions, project, session};
 
+use crate::assignment::Assignee;
 use crate::console::INPUT;
 use crate::control::{Action, release_keys};
 use crate::debugger::Debugger;
@@ -11,6 +12,7 @@ use crate::launch;
 use crate::lines::Anchor;
 use crate::outline::Item;
 use crate::protocol::requests::Resume;
+use crate::run::Run;
 use crate::sources::{CODE_POINTS, FILE_COUNT_MAX, Place};
 use crate::stack;
 use crate::windows::Windows;
@@ -26,6 +28,7 @@ pub const COMMANDS: &[(&str, &str)] = &[
     ("DebugPanel", "go to the variables or the stack"),
     ("DebugRestart", "debug the last program again"),
     ("DebugRow", "act on a row of the debugger"),
+    ("DebugSet", "change the value of a variable"),
     ("DebugStop", "end the program and close the debugger"),
     ("DebugTest", "debug the test at the cursor"),
     ("DebugWatch", "show an expression's value at each stop"),
@@ -35,7 +38,7 @@ pub const COMMANDS: &[(&str, &str)] = &[
     ("StepOut", "debug: run until the function returns"),
     ("StepOver", "debug: run to the next line"),
 ];
-pub const PROMPTS: [&str; 3] = ["BreakIf", "BreakLog", "DebugWatch"];
+pub const PROMPTS: [&str; 4] = ["BreakIf", "BreakLog", "DebugSet", "DebugWatch"];
 /// Each of these cancels an earlier one that still waits for the user.
 pub const EXCLUSIVE: [&str; 4] = ["Debug", "DebugTest", "DebugRestart", "DebugStop"];
 
@@ -52,6 +55,7 @@ pub async fn run(debugger: &RefCell<Debugger>, call: &Call) -> Result<Finish> {
     match call.name() {
         "Debug" | "DebugTest" | "DebugRestart" => start(debugger, call).await,
         "BreakIf" | "BreakLog" => edit_breakpoint(debugger, call).await,
+        "DebugSet" => change_variable(debugger, call).await,
         "DebugWatch" => add_watch(debugger, call).await,
         _ => run_at_once(&mut debugger.borrow_mut(), call),
     }
@@ -131,17 +135,23 @@ fn not_running() -> Error {
 
 async fn start(debugger: &RefCell<Debugger>, call: &Call) -> Result<Finish> {
     let last = debugger.borrow().last.clone();
-    let last = last.filter(|_| call.name() == "DebugRestart");
-    let root = last
-        .as_ref()
-        .map_or_else(|| call.project(), |it| Ok(it.0.clone()))?;
-    await_trust(debugger, call, &root).await?;
-    let target = match last {
-        Some((_, target)) => Some(target),
-        None => launch::choose(call, &root).await?,
+    let is_restart = call.name() == "DebugRestart";
+    let root = match &last {
+        Some((root, _)) if is_restart => root.clone(),
+        _ => call.project()?,
     };
-    let Some(target) = target else {
-        return Ok(Finish::Now);
+    await_trust(debugger, call, &root).await?;
+
+    let last = last.and_then(|(last_root, target)| (last_root == root).then_some(target));
+    let target = match last {
+        Some(last) if is_restart => last,
+        last => match (launch::choose(call, &root).await?, last) {
+            (Some(chosen), Some(last)) if chosen.lacks_file() && call.arguments().is_empty() => {
+                last
+            }
+            (Some(chosen), _) => chosen,
+            (None, _) => return Ok(Finish::Now),
+        },
     };
     runners::save_project(&root).await?;
     debugger.borrow_mut().start(root, target, call)?;
@@ -216,7 +226,7 @@ async fn add_watch(debugger: &RefCell<Debugger>, call: &Call) -> Result<Finish> 
     let file = call.body().ok().filter(BufferInfo::is_file);
     let file = file.filter(|_| call.body_selection.range().len() <= 200);
     let selection = file.map_or(Ok(String::new()), |it| it.read(call.body_selection))?;
-    if let Some(expression) = argument(call, "Watch", &selection)
+    if let Some(expression) = argument(call, "Expression to watch", &selection)
         .await?
         .filter(|it| !it.is_empty())
     {
@@ -228,6 +238,36 @@ async fn add_watch(debugger: &RefCell<Debugger>, call: &Call) -> Result<Finish> 
         apply_preferences(debugger)?;
     }
     Ok(Finish::Now)
+}
+
+async fn change_variable(debugger: &RefCell<Debugger>, call: &Call) -> Result<Finish> {
+    let find = || {
+        let Debugger { run, workspace, .. } = &*debugger.borrow();
+        let run = run.as_ref().ok_or_else(not_running)?;
+        Assignee::of(call, run, &workspace.variables)
+    };
+    let variable = find()?;
+    let title = format!("New value of {}", variable.name);
+    let value = match argument(call, &title, &variable.value).await? {
+        Some(value) if !value.is_empty() && value != variable.value => value,
+        // The value that is shown may be cut short, so it is not written back.
+        _ => return Ok(Finish::Now),
+    };
+    // Another UI can step while the prompt is open.
+    if !find().is_ok_and(|now| now == variable) {
+        return Err(Error::failed(
+            "the program has moved on meanwhile; try again",
+        ));
+    }
+
+    let Debugger { run, control, .. } = &mut *debugger.borrow_mut();
+    let session = run
+        .as_mut()
+        .and_then(Run::session)
+        .ok_or_else(not_running)?;
+    let request = variable.request(value, &session.capabilities)?;
+    control.assign(session, request, variable.value, call)?;
+    Ok(Finish::AtStop)
 }
 
 fn choose_item(debugger: &mut Debugger, item: Item, deletes: bool) -> Result<Finish> {

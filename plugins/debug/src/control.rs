@@ -13,7 +13,7 @@ use crate::exceptions;
 use crate::launch::is_test_results;
 use crate::protocol::requests::{Request, Resume};
 use crate::run::{Run, Workspace};
-use crate::session::{Phase, Purpose};
+use crate::session::{Phase, Purpose, Session};
 use crate::sources::Place;
 use crate::stack::{self, Stack};
 
@@ -29,6 +29,8 @@ pub enum Action {
 pub struct Control {
     /// The command that waits for the next stop.
     caller: Option<Call>,
+    /// The command that waits for the adapter to change a variable.
+    assigner: Option<Call>,
     queue: VecDeque<(Action, Option<Call>)>,
     is_stepping: bool,
     /// Whether a pause waits for the program to start.
@@ -66,13 +68,39 @@ impl Control {
         self.await_stop(call);
     }
 
+    /// Sends the request that changes a variable. Later steps wait for its response.
+    pub fn assign(
+        &mut self,
+        session: &mut Session,
+        request: Request,
+        old: String,
+        call: &Call,
+    ) -> Result {
+        if self.assigner.is_some() {
+            return Err(Error::failed(
+                "the debugger is still changing another variable",
+            ));
+        }
+        release_keys(call);
+        session.link.request(request, Purpose::Assign(old));
+        self.assigner = Some(call.clone());
+        Ok(())
+    }
+
     pub fn end(&mut self, result: Result, console: &Console) {
+        refuse(self.assigner.take(), "the program has ended");
         self.finish(result);
         self.drop_queue("the program has ended", console);
         *self = Self::default();
     }
 
     pub fn advance(&mut self, run: &mut Run, workspace: &mut Workspace) {
+        if !run.awaits(Purpose::is_assignment)
+            && let Some(call) = self.assigner.take()
+        {
+            let failure = run.assignment_failure.take();
+            call.finish(failure.map_or(Ok(()), |why| Err(Error::failed(why))));
+        }
         if self.wants_pause && !run.is_starting() {
             self.wants_pause = false;
             let running = run
@@ -106,7 +134,7 @@ impl Control {
 
     fn is_ready(&self, run: &Run) -> bool {
         match &run.stack {
-            _ if run.is_starting() || run.is_ending() => false,
+            _ if run.is_starting() || run.is_ending() || self.assigner.is_some() => false,
             None => !self.is_stepping,
             Some(stack) => {
                 let is_busy = |it: &_| matches!(it, Purpose::Evaluate(_) | Purpose::Breakpoints(_));

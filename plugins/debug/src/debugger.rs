@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use apex_sdk::tasks::Task;
-use apex_sdk::{Call, Error, Event, Result, overlays, terminal};
+use apex_sdk::{Call, Error, Event, Result, hovers, overlays, terminal};
 
 use crate::console::{Console, NOTE, PROBLEM};
 use crate::control::Control;
@@ -22,6 +22,8 @@ pub struct Debugger {
     pub control: Control,
     /// The last target and its project.
     pub last: Option<(String, Target)>,
+    /// The variables and the stack open at the first stop, because they are empty before it.
+    pub awaits_first_stop: bool,
     /// The last run, until its processes have exited. They may hold a port that the next one needs.
     ending: Option<Run>,
     next: Option<Target>,
@@ -53,8 +55,11 @@ impl Debugger {
 
     pub fn start(&mut self, root: String, target: Target, call: &Call) -> Result {
         self.cancel();
-        self.enter(&root)?.show()?;
+        self.workspace.filters.clear();
+        self.enter(&root)?.show_console(None)?;
+        self.awaits_first_stop = true;
         overlays::provide_completions()?;
+        hovers::provide()?;
         self.control.await_stop(call.clone());
         self.next = Some(target.clone());
         self.last = Some((root, target));
@@ -72,7 +77,7 @@ impl Debugger {
 
     /// Returns the state, and the keys that are of use in it.
     pub fn status(&self) -> (String, &'static str) {
-        let steps = "F5 run  F10 step  Ctrl-K u more";
+        let steps = "F5 continue  F10 step  Ctrl-K u more";
         match &self.run {
             Some(run) if run.stack.is_some() => match run.place() {
                 Some(place) => (format!("stopped at {}", place.label()), steps),
@@ -80,7 +85,7 @@ impl Debugger {
             },
             Some(run) if !run.is_starting() => ("running".into(), "F6 pause  Ctrl-K u more"),
             None if !self.is_preparing() => (
-                self.outcome.clone().unwrap_or("idle".into()),
+                self.outcome.clone().unwrap_or("not started".into()),
                 "Shift-F5 close  Ctrl-K u more",
             ),
             _ => ("starting".into(), "Shift-F5 stop"),
@@ -158,6 +163,7 @@ impl Debugger {
             self.ending.insert(run).end();
         }
         self.next = None;
+        self.awaits_first_stop = false;
         self.planning = Task::default();
         self.outcome = None;
         self.control.end(Ok(()), &self.workspace.console);

@@ -20,6 +20,8 @@ mod console;
 
 mod link;
 
+mod mention;
+
 mod variables;
 
 mod stack;
@@ -35,6 +37,10 @@ mod session;
 mod processes;
 
 mod run;
+
+mod hover;
+
+mod assignment;
 
 mod messages;
 

@@ -5,7 +5,6 @@ use runners::lenient;
 use serde_json::Value;
 
 use crate::console::{Console, NOTE, PROBLEM};
-use crate::exceptions;
 use crate::link::{Answer, Message, typed};
 use crate::protocol::envelope::Incoming;
 use crate::protocol::events::{AdapterEvent, Area, Category, ChangeReason, StopReason, Stopped};
@@ -14,6 +13,7 @@ use crate::protocol::responses::{ReverseResponse, SourceContent, ThreadList, Var
 use crate::run::{Run, Workspace};
 use crate::session::{Phase, Purpose, Session};
 use crate::stack::{self, Stack};
+use crate::{assignment, exceptions, hover};
 
 pub fn handle(run: &mut Run, event: &Event, workspace: &mut Workspace) {
     if run.deadline.as_ref() == Some(event) {
@@ -110,8 +110,9 @@ fn read(run: &mut Run, id: u64, mut input: &[u8], workspace: &mut Workspace) {
             }
             // Its request is unknown, so those that can have large responses all fail.
             Message::Unreadable => {
-                let is_large =
-                    |it: &Purpose| it.is_for_stack() || matches!(it, Purpose::Evaluate(_));
+                let is_large = |it: &Purpose| {
+                    it.is_for_stack() || matches!(it, Purpose::Evaluate(_) | Purpose::Assign(_))
+                };
                 let pending = &mut session.link.requests.pending;
                 let lost = Vec::from_iter(pending.extract_if(.., |_, it| is_large(it)));
                 let problem = "the adapter's message is invalid or larger than 8 MiB";
@@ -214,23 +215,38 @@ fn receive(
         (Purpose::Children(node), answer) => workspace.variables.receive(node, &typed(answer)),
         (Purpose::Watch(node), answer) => workspace.variables.receive_watch(node, &typed(answer)),
         (Purpose::Evaluate(expression), Ok(body)) => {
-            // It may have been an assignment.
+            show_result(run, &expression, &lenient::read(&body), workspace);
+        }
+        (Purpose::Hover(request, mention), answer) => {
+            // Most words are not variables, so a failure is not worth a message.
+            let Variable { result, .. } = typed(answer).unwrap_or_default();
+            hover::answer(request, &mention, &result.unwrap_or_default()).ok();
+        }
+        (Purpose::Assign(old), answer) => {
+            run.assignment_failure = assignment::failure(&old, typed(answer));
             run.forget_variables(&mut workspace.variables);
-
-            let evaluated: Variable = lenient::read(&body);
-            let value = evaluated.result.as_deref().unwrap_or_default();
-            if run.stack.is_some() && workspace.variables.add_result(&expression, &evaluated) {
-                console.line("", &format!("▸ {value}"));
-                console.line(NOTE, "F7 expands it among the variables");
-            } else if !value.is_empty() {
-                console.line("", value);
-            }
         }
         (Purpose::Completions(asked), answer) => asked.answer(&typed(answer).unwrap_or_default()),
         (Purpose::Terminate, Err(_)) => run.disconnect(),
         (Purpose::Disconnect, _) => run.close(id, workspace),
         (Purpose::Launch | Purpose::Terminate | Purpose::Other, Ok(_)) => {}
         (_, Err(why)) => console.line(PROBLEM, &why),
+    }
+}
+
+/// Shows the value of a line from the console.
+fn show_result(run: &mut Run, expression: &str, evaluated: &Variable, workspace: &mut Workspace) {
+    // It may have been an assignment.
+    run.forget_variables(&mut workspace.variables);
+
+    let value = evaluated.result.as_deref().unwrap_or_default();
+    if run.stack.is_some() && workspace.variables.add_result(expression, evaluated) {
+        workspace.console.line("", &format!("▸ {value}"));
+        workspace
+            .console
+            .line(NOTE, "F7 expands it among the variables");
+    } else if !value.is_empty() {
+        workspace.console.line("", value);
     }
 }
 

@@ -7,6 +7,7 @@ use apex_sdk::{BufferId, BufferInfo, Event, Result, tasks};
 use crate::breakpoints::Breakpoints;
 use crate::console::{Console, PROBLEM};
 use crate::launch::Plan;
+use crate::mention::Mention;
 use crate::preferences::Preferences;
 use crate::processes::Processes;
 use crate::protocol::envelope::Incoming;
@@ -52,6 +53,8 @@ pub struct Run {
     pub deadline: Option<Event>,
     /// The undecided proposal to show a source that only the adapter has.
     pub source_proposal: Option<u64>,
+    /// Why the adapter has refused the last change of a variable.
+    pub assignment_failure: Option<String>,
     texts: Texts,
 }
 
@@ -78,6 +81,7 @@ impl Run {
             opening: BTreeMap::new(),
             deadline: None,
             source_proposal: None,
+            assignment_failure: None,
             texts: Texts::default(),
         };
         run.main = run.add_session(start)?;
@@ -114,6 +118,15 @@ impl Run {
         Some(self.sessions.get(&stack.session)?.sources.to_editor()(
             place,
         ))
+    }
+
+    /// Returns the variable at a position in the selected frame's file. In another file, its name
+    /// would mean something else.
+    pub fn mention_at(&self, buffer: &BufferInfo, position: u64) -> Option<Mention> {
+        if self.place()?.path != buffer.name {
+            return None;
+        }
+        Mention::find(buffer, position)
     }
 
     pub fn exception(&self) -> Option<&str> {

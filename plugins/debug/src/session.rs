@@ -10,6 +10,7 @@ use crate::completions::Asked;
 use crate::exceptions;
 use crate::launch::Plan;
 use crate::link::{Answer, Link};
+use crate::mention::Mention;
 use crate::preferences::Preferences;
 use crate::protocol::events::Stopped;
 use crate::protocol::requests::{
@@ -43,6 +44,10 @@ pub enum Purpose {
     Watch(u64),
     /// It has the expression.
     Evaluate(String),
+    /// It has the id of the UI's request.
+    Hover(u64, Mention),
+    /// It has the old value.
+    Assign(String),
     Completions(Asked),
     Terminate,
     Disconnect,
@@ -51,8 +56,12 @@ pub enum Purpose {
 }
 
 impl Purpose {
+    pub const fn is_assignment(&self) -> bool {
+        matches!(self, Self::Assign(_))
+    }
+
     pub fn is_for_variables(&self) -> bool {
-        matches!(self, Self::Children(_) | Self::Watch(_))
+        matches!(self, Self::Children(_) | Self::Watch(_) | Self::Hover(..))
     }
 
     /// Returns whether the response is useless once the thread runs or another is selected.

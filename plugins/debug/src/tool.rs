@@ -4,6 +4,7 @@ use std::cell::RefCell;
 use std::mem::take;
 use std::rc::Rc;
 
+use apex_sdk::panels::Row;
 use apex_sdk::tasks::{self, Task};
 use apex_sdk::types::Saved;
 use apex_sdk::{
@@ -13,9 +14,10 @@ use apex_sdk::{
 
 use crate::commands::{self, Finish};
 use crate::completions::Asked;
-use crate::console::PROBLEM;
+use crate::console::{NOTE, PROBLEM};
 use crate::control::Action;
 use crate::debugger::Debugger;
+use crate::hover;
 use crate::launch::doctor;
 use crate::marks::{self, StopMark};
 use crate::outline::{self, Item};
@@ -115,6 +117,9 @@ impl Tool for DebugTool {
                 let is_typing = |it: &Splice| it.at.range().len() <= 1 && !it.text.contains('\n');
                 debugger.workspace.needs_drawing |= !edit.splices.iter().all(is_typing);
             }
+            (Event::HoverRequested(request), Some(run)) => {
+                hover::request(*request, run, &debugger.workspace.variables);
+            }
             (Event::ConsoleInput { text, .. }, _) => evaluate(debugger, text),
             (Event::CompletionRequested(request), _) => complete(debugger, request),
             _ => {}
@@ -206,11 +211,21 @@ fn draw(debugger: &mut Debugger, mark: &mut StopMark) -> Result {
         let mut rows = workspace.variables.rows(selected.is_some());
         let frameless = run.and_then(|run| run.stack.as_ref().filter(|it| it.frames.is_empty()));
         rows.extend(frameless.and_then(|stack| outline::gap_row(stack, 0)));
+        if rows.is_empty() && run.is_none_or(|run| run.stack.is_none()) {
+            rows.push(Row::new("none", 0).text("the program is not paused", NOTE));
+        }
         let rows = rows.into_iter().map(Into::into).collect();
         windows.variables.update(rows, None)?;
     } else {
         windows.variables.mark_outdated()?;
     }
     let current = selected.map(|it| Item::Frame(it).id());
-    windows.stack.update(outline::rows(run, workspace), current)
+    windows
+        .stack
+        .update(outline::rows(run, workspace), current)?;
+
+    if selected.is_some() && take(&mut debugger.awaits_first_stop) {
+        windows.show_panels()?;
+    }
+    Ok(())
 }

@@ -10,6 +10,7 @@ use apex_sdk::panels::Row;
 
 use crate::console::{NOTE, PROBLEM};
 use crate::link::Answer;
+use crate::mention::Mention;
 use crate::protocol::requests::{Context, Page, Request, VariableFilter};
 use crate::protocol::responses::{Children, Count, Variable};
 use crate::text::brief;
@@ -37,6 +38,8 @@ pub struct Node {
     is_local: bool,
     /// The adapter's handle for the children, or 0.
     reference: i64,
+    /// The adapter's handle for the list that has it, if it is a variable or a part of one.
+    pub container: Option<i64>,
     /// The children that can be requested in pages.
     elements: Range<usize>,
     /// The first child to request if their number is unknown, as for lldb's watches.
@@ -139,11 +142,17 @@ impl Variables {
         };
         let scopes = body.scopes.iter().enumerate();
         self.insert(id, scopes.map(|(index, it)| Node::scope(index, it)));
+
         let variables = &body.variables;
+        let container = self.find(id).map(|parent| parent.reference);
+        let member = |variable| Node {
+            container,
+            ..Node::new(variable)
+        };
         if variables.len() <= BATCH_COUNT {
             let rest = self.find(id).and_then(|it| it.rest(variables.len()));
             // pytest adds these to a function that asserts.
-            let nodes = variables.iter().map(Node::new);
+            let nodes = variables.iter().map(member);
             let own = nodes.filter(|it| !it.name.starts_with("@py_"));
             return self.insert(id, own.chain(rest));
         }
@@ -151,7 +160,7 @@ impl Variables {
         for (index, page) in variables.chunks(PAGE_COUNT).enumerate() {
             let start = index * PAGE_COUNT;
             let range = Node::range(0, start..start + page.len());
-            self.insert(child_id(id, &range.name, 0), page.iter().map(Node::new));
+            self.insert(child_id(id, &range.name, 0), page.iter().map(member));
             self.insert(id, [range]);
         }
     }
@@ -174,6 +183,15 @@ impl Variables {
 
     pub fn find(&self, id: u64) -> Option<&Node> {
         self.children.values().flatten().find(|it| it.id == id)
+    }
+
+    /// Returns the local variable or its member, if that has been read.
+    pub fn find_mentioned(&self, mention: &Mention) -> Option<&Node> {
+        let mut names = mention.names();
+        let variable = only_named(self.locals(), names.next()?)?;
+        names.try_fold(variable, |owner, name| {
+            only_named(self.below(owner.id), name)
+        })
     }
 
     pub fn locals(&self) -> impl Iterator<Item = &Node> {
@@ -384,6 +402,13 @@ impl Node {
         let range = |at| Self::range(self.reference, at..end.min(at + step));
         (start..end).step_by(step).map(range).collect()
     }
+}
+
+/// Of several variables with one name, only the adapter knows which hides the others.
+fn only_named<'a>(nodes: impl IntoIterator<Item = &'a Node>, name: &str) -> Option<&'a Node> {
+    let mut named = nodes.into_iter().filter(|node| node.name == name);
+    let first = named.next()?;
+    named.next().is_none().then_some(first)
 }
 
 fn child_id(parent: u64, name: &str, occurrence: usize) -> u64 {

@@ -33,12 +33,13 @@ const KEYS: [(&str, &str); 14] = [
     ("Shift-F10", "StepOver"),
     ("Ctrl-F11", "StepIn"),
 ];
-const PANEL_KEYS: [(&str, &str); 7] = [
+const PANEL_KEYS: [(&str, &str); 8] = [
     ("c", "Continue"),
     ("s", "StepOver"),
     ("i", "StepIn"),
     ("o", "StepOut"),
     ("a", "DebugWatch"),
+    ("=", "DebugSet"),
     ("d", "DebugRow delete"),
     ("Delete", "DebugRow delete"),
 ];
@@ -80,10 +81,9 @@ impl Windows {
         Some(panel.name.rsplit_once('/')?.0.into())
     }
 
-    pub fn show(&self) -> Result {
+    pub fn show_panels(&self) -> Result {
         self.variables.show(None)?;
-        self.stack.show(None)?;
-        self.show_console(None)
+        self.stack.show(None)
     }
 
     pub fn show_console(&self, focus: Option<&Call>) -> Result {

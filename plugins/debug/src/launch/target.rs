@@ -37,6 +37,13 @@ pub enum Subject {
     Configured(String, usize),
 }
 
+impl Target {
+    /// Returns whether it is the current file, but the command did not run in one.
+    pub fn lacks_file(&self) -> bool {
+        matches!(self.subject, Subject::File) && self.variables.file.is_empty()
+    }
+}
+
 /// Handles `Debug` and `DebugTest`. Returns none if the user cancels.
 pub async fn choose(call: &Call, root: &str) -> Result<Option<Target>> {
     let mut variables = Variables::at(call, root).await?;
@@ -85,7 +92,7 @@ pub fn is_test_results(buffer: &BufferInfo) -> bool {
 async fn row(call: &Call) -> Result<Row> {
     if !permissions::is_granted("service.call", ROW_SERVICE) {
         return Err(Error::failed(
-            "debug may not ask which test this is; run `Grant debug`, or debug it from its file",
+            "the debugger may not read test results; run `Grant debug`, or go to the test's file",
         ));
     }
     let panel = call.body()?;
@@ -105,8 +112,10 @@ async fn configured(call: &Call, name: &str, variables: &mut Variables) -> Resul
     let adapters = Adapters::load()?;
     let mut rows = offers(&file, name, &adapters)?;
     let subject = if rows.len() > 1 {
-        rows.push(("The current file".into(), String::new(), Subject::File));
-        inputs::pick(call, "Debug", rows).await?
+        if !variables.file.is_empty() {
+            rows.push(("The current file".into(), String::new(), Subject::File));
+        }
+        inputs::pick(call, "Configuration to debug", rows).await?
     } else {
         Some(rows.pop().map_or(Subject::File, |(_, _, subject)| subject))
     };

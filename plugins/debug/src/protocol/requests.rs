@@ -74,6 +74,16 @@ pub enum Request {
         #[serde(skip_serializing_if = "Option::is_none")]
         frame_id: Option<i64>,
     },
+    SetVariable {
+        variables_reference: i64,
+        name: String,
+        value: String,
+    },
+    SetExpression {
+        expression: String,
+        value: String,
+        frame_id: i64,
+    },
     Completions {
         text: String,
         /// In UTF-16 code units, from 1.
@@ -175,6 +185,7 @@ pub struct Page {
 #[derive(Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Context {
+    Hover,
     Repl,
     Watch,
 }

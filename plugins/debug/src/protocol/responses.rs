@@ -11,10 +11,13 @@ lenient_types! {
         pub supports_completions_request: bool,
         pub supports_conditional_breakpoints: bool,
         pub supports_configuration_done_request: bool,
+        pub supports_evaluate_for_hovers: bool,
         pub supports_exception_filter_options: bool,
         pub supports_exception_info_request: bool,
         pub supports_function_breakpoints: bool,
         pub supports_log_points: bool,
+        pub supports_set_expression: bool,
+        pub supports_set_variable: bool,
         pub supports_terminate_request: bool,
     }
 

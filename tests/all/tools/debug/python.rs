@@ -9,6 +9,7 @@ use super::{
 };
 
 const END: &str = "\x1b[F";
+const LEFT: &str = "\x1b[D";
 const UP: &str = "\x1b[A";
 
 #[test]
@@ -33,6 +34,38 @@ fn conditions_messages_watches_and_exceptions_with_vim_keys() {
     project.keys(&[CONTINUE]);
     project.see("no program is running");
     assert_eq!(project.read("a.py", ""), text);
+}
+
+#[test]
+fn a_value_is_shown_without_running_a_property_and_can_be_changed() {
+    let text = "\
+class Box:
+    @property
+    def loud(self): open('ran', 'w')
+def main(box, count):
+    box.size = 41
+    count or box.loud  # stop
+    print('got', count + box.size)
+main(Box(), 1)
+";
+    let mut project = Project::python(text);
+    project.keys_at(6, &[BREAK, DEBUG]);
+    project.see_stop("# stop");
+    for (words, expected) in [
+        ("size =", "box.size = 41"),
+        ("loud  #", "box.loud = <property"),
+    ] {
+        let (x, y) = project.editor.ui.wait_for(words);
+        project.keys(&[&format!("\x1b[<35;{};{}M", x + 1, y + 1)]);
+        project.see(&format!("│ {expected}"));
+    }
+    assert!(!project.editor.home.files().join("ran").exists());
+
+    project.keys(&[PANEL, END, UP, "=500\r"]);
+    project.read("+Variables", "count = 500");
+    project.keys(&[ESCAPE]);
+    project.keys_at(5, &[END, &LEFT.repeat(6), "\x0bu=7\r", CONTINUE]);
+    project.see("got 507");
 }
 
 #[test]
