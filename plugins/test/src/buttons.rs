@@ -6,7 +6,7 @@ use apex_sdk::decorations::{self, Button, ButtonPlace};
 use apex_sdk::{
     BufferId, BufferInfo, Event, Result, config, files, identity, session, tasks, viewports,
 };
-use runners::{Runners, Source};
+use runners::{Naming, Runners, Source};
 
 use crate::document::real_path;
 use crate::marks::line_spans;
@@ -121,8 +121,14 @@ fn source_of(buffer: &BufferInfo) -> Option<Source> {
 
 fn find(source: &Source, text: &str) -> Vec<Button> {
     let lines = line_spans(text);
-    let items = source.items(text).into_iter().take(BUTTON_COUNT_MAX);
-    let buttons = items.map(|item| Button {
+    let items = source.items(text);
+    // Any class could be a group of tests, but most files have none.
+    let groups_are_classes = matches!(source.package.runner.naming, Naming::Pytest | Naming::Java);
+    if groups_are_classes && items.iter().all(|item| item.test.is_group) {
+        return Vec::new();
+    }
+
+    let buttons = items.into_iter().take(BUTTON_COUNT_MAX).map(|item| Button {
         at: lines[item.line],
         place: ButtonPlace::LineEnd,
         label: "Run".into(),

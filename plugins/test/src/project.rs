@@ -114,6 +114,19 @@ impl Project {
         panels::show(&panel, &self.tree.rows, current, focus.map(|it| it.call))
     }
 
+    /// Goes to the panel, unless there is nothing in it.
+    pub fn show_results(&mut self, call: &Call) -> Result {
+        if !call.is_interactive() {
+            return self.show(None);
+        }
+        if matches!(self.state.borrow().phase, Phase::Idle) && !self.is_shown() {
+            return Err(Error::failed(
+                "there are no test results; run `Test project` first",
+            ));
+        }
+        self.show(Some(call))
+    }
+
     pub fn is_shown(&self) -> bool {
         panels::window_of(&self.panel()).is_some()
     }
@@ -144,7 +157,7 @@ impl Project {
         }
         let missing = || Error::failed("there is no result here; run `Test results`");
         let id = panels::row_of(call.call).ok_or_else(missing)?;
-        if id.starts_with(SUMMARY) {
+        if is_on_summary(call) {
             return self.show_output(call);
         }
         self.tree.toggle(id);
@@ -234,4 +247,9 @@ impl Project {
     fn panel(&self) -> String {
         format!("{}{PANEL_SUFFIX}", self.root)
     }
+}
+
+/// Returns whether a command ran on one of the rows about the whole run.
+pub fn is_on_summary(call: &Call) -> bool {
+    panels::row_of(call.call).is_some_and(|id| id.starts_with(SUMMARY))
 }

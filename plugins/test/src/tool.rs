@@ -13,7 +13,7 @@ use crate::doctor;
 use crate::document::real_path;
 use crate::keys;
 use crate::places::FILE_LEN_MAX;
-use crate::project::{PANEL_SUFFIX, Project};
+use crate::project::{PANEL_SUFFIX, Project, is_on_summary};
 use crate::results::{Selection, Suite};
 use crate::run::{OUTPUT_SUFFIX, Request};
 
@@ -64,7 +64,7 @@ impl Tool for Tests {
             _ if call.name() == "TestRow" => project.activate(&call)?,
             "stop" => project.stop(),
             "next" => project.open_next_failure(&call)?,
-            "results" => project.show(Some(&call).filter(|it| it.is_interactive()))?,
+            "results" => project.show_results(&call)?,
             "output" => project.show_output(&call)?,
             "hide" => project.hide()?,
             "clear" => project.clear()?,
@@ -131,7 +131,13 @@ fn select(project: &Project, root: &str, call: &Call) -> Result<Request> {
     let file = config::read()?;
     let runners = Runners::of_project(root, &file.path, &file.text)?;
     let suites = project.suites();
-    let mut selections = match (call.arguments(), project.node(call)) {
+    let scope = match call.arguments() {
+        // The summary stands for the last run, or for the project before the first.
+        "cursor" if is_on_summary(call) && project.last.is_some() => "last",
+        "cursor" if is_on_summary(call) => "project",
+        scope => scope,
+    };
+    let mut selections = match (scope, project.node(call)) {
         ("last", _) => match &project.last {
             Some(Request::Exact(selections) | Request::Again(selections)) => selections.clone(),
             Some(Request::Project(_)) => return Ok(Request::Project(runners)),
@@ -157,7 +163,7 @@ fn select(project: &Project, root: &str, call: &Call) -> Result<Request> {
     selections
         .iter_mut()
         .for_each(|it| runners.refresh(&mut it.package));
-    Ok(match call.arguments() {
+    Ok(match scope {
         "last" | "failed" => Request::Again(selections),
         _ => Request::Exact(selections),
     })
@@ -166,7 +172,7 @@ fn select(project: &Project, root: &str, call: &Call) -> Result<Request> {
 fn select_in_file(runners: &Runners, call: &Call) -> Result<Selection> {
     let buffer = call.body()?;
     let path = real_path(&buffer)
-        .ok_or_else(|| Error::failed("go to a source file or to a result first"))?;
+        .ok_or_else(|| Error::failed("go to a file first, or use `Test project`"))?;
     let source = runners.source(&path).map_err(Error::failed)?;
     if call.arguments() == "package" || source.package.runner.runs_everything() {
         return Ok(Selection {

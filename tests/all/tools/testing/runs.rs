@@ -5,7 +5,7 @@ use std::fs;
 use apex_tests::harness::home::Patience;
 use apex_tests::harness::running;
 
-use super::{MENU, Project, runnable};
+use super::{MENU, Project, TOP, runnable};
 
 const CONFIG: &str = include_str!("../../../../plugins/test/fixtures/config-1.toml");
 
@@ -27,6 +27,15 @@ fn a_run_needs_its_runner_trust_and_saved_files_and_nothing_is_not_a_pass() {
     project.editor.home.ok(&["trust"]);
     project.wait_summary("no test matched");
     assert!(project.fail("Test last").contains("no test matched"));
+
+    // Running the summary's row repeats the run.
+    fs::remove_file(&ran).unwrap();
+    project.keys(&[MENU, "r", TOP, "t", "\x1b[27u"]);
+    let patience = Patience::new();
+    while !ran.exists() {
+        patience.check(|| project.editor.ui.text());
+    }
+    project.wait_summary("no test matched");
 
     fs::remove_file(&ran).unwrap();
     project.keys(&[" "]);
