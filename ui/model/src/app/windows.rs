@@ -229,7 +229,7 @@ pub(crate) fn point_at(ws: &mut Workspace, x: u16, y: u16) {
         is_in_gutter.then_some(body)
     });
 
-    if std::mem::replace(&mut ws.pointed_tag, pointed) != pointed {
+    if std::mem::replace(&mut ws.pointed, pointed) != pointed {
         ws.arrange();
     }
 }

@@ -140,8 +140,8 @@ pub(super) struct Workspace {
     pub(super) scrolled_back: BTreeSet<ViewId>,
     /// The first visible column of each view that is scrolled sideways. It is not shared.
     pub(super) lefts: BTreeMap<ViewId, u64>,
-    /// The tag under the pointer.
-    pub(super) pointed_tag: Option<ViewId>,
+    /// The tag under the pointer, or the body whose gutter is.
+    pub(super) pointed: Option<ViewId>,
     /// The terminal view that is in copy mode.
     pub(super) copying: Option<ViewId>,
     /// Whether this UI has vim keys, if it does not follow the session's setting.
@@ -207,7 +207,7 @@ impl Workspace {
             marked_rows: MarkedRows::default(),
             double_clicks: DoubleClicks::default(),
             typing_guard: TypingGuard::default(),
-            pointed_tag: None,
+            pointed: None,
             copying: None,
             scrolled_back: BTreeSet::new(),
             lefts: BTreeMap::new(),
@@ -799,7 +799,7 @@ impl Workspace {
         options.project = self.own_project().cloned();
         options.compared = self.comparisons.views();
         let focused_tag = self.focus.filter(|view| matches!(view, ViewId::Tag(_)));
-        options.attended = [focused_tag, self.pointed_tag];
+        options.attended = [focused_tag, self.pointed];
         if options.compared.is_some() {
             options.layout = Layout::Panes;
         }

@@ -451,6 +451,7 @@ fn a_click_in_the_gutter_runs_the_command_and_leaves_the_selection() {
     let other = ViewId::Body(world.open("/t/a.txt", "|one\ntwo\n"));
     world.act(0, "b1 @3,3");
     assert_eq!(world.shown(0, other), "one\n|two\n");
+    world.set("wrap", "words");
     let wrapped = "word ".repeat(20);
     let text = format!("«one»\n{wrapped}\nthree\n");
     let source = ViewId::Body(world.open("/t/a.c", &text));

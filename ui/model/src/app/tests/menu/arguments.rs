@@ -126,7 +126,7 @@ fn a_path_is_copied_whole_or_from_the_project() {
 fn choices_on_the_screen_are_saved_except_with_the_acme_preset() {
     let mut world = equipped(100);
     world.keys("Ctrl-K , w Ctrl-K , v");
-    assert_eq!(world.saved_settings(), ["wrap=off", "keys=vim"]);
+    assert_eq!(world.saved_settings(), ["wrap=words", "keys=vim"]);
     world.keys("Space , v");
     assert_eq!(world.saved_settings()[2], "keys=standard");
 
@@ -224,12 +224,12 @@ fn trailing_whitespace_is_trimmed_whatever_ends_the_line() {
 fn a_setting_is_called_saved_only_once_the_daemon_has_written_it() {
     let full = ErrorMessage::new(ErrorCode::System, "the disk is full");
     for (answer, status) in [
-        (Ok(Answer::Done), "wrap = off is saved in your settings"),
+        (Ok(Answer::Done), "wrap = words is saved in your settings"),
         (Err(full), "the disk is full"),
     ] {
         let mut world = equipped(100);
         world.keys("Ctrl-K , w");
-        assert_eq!(world.status(0), "wrap = off in this session");
+        assert_eq!(world.status(0), "wrap = words in this session");
 
         let request = world.uis[0].app.ws.session.confirmation.as_ref().unwrap().0;
         world.event(0, Event::Message(ServerMessage::Reply { request, answer }));
