@@ -99,7 +99,7 @@ impl Guide {
         }
     }
 
-    /// Takes the text that is about to be painted. Returns the step, and the position to offer it at.
+    /// Takes the text that is about to be painted. Returns the step, and where to offer it.
     pub fn offer(
         &mut self,
         buffer: &BufferInfo,

@@ -21,7 +21,7 @@ const DELAY: Duration = Duration::from_millis(200);
 
 #[derive(Default)]
 pub struct HunkButtons {
-    /// Whether they have yet to be set. The old side's buffer appears after the comparison is shown.
+    /// Whether they have yet to be set. The old side's buffer appears only after it is shown.
     is_due: bool,
     pause: Task<()>,
 }
