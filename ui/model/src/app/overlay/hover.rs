@@ -15,11 +15,11 @@ use super::answers::Answers;
 use super::assist::popup::add_note;
 use super::canvas::Canvas;
 use super::{Context, Overlay, Presence, Response};
+use crate::app::screen::links::character_at;
 use crate::app::tools;
 use crate::app::tools::highlighting::TextColours;
 use crate::app::workspace::Workspace;
 use crate::input::Input;
-use crate::layout::Target;
 use crate::view::floating::cursor::Space;
 
 const SETTING: &str = "hover";
@@ -157,11 +157,9 @@ impl Overlay for Hover {
 
 impl Spot {
     /// Returns the character of a file in a cell, unless the user wants no popup there.
-    fn at(ws: &Workspace, (x, y): (u16, u16)) -> Option<Self> {
-        let Target::Text(view) = ws.geometry.visible.target(x, y) else {
-            return None;
-        };
-        let (id, buffer, shown) = ws.text(view)?;
+    fn at(ws: &Workspace, cell: (u16, u16)) -> Option<Self> {
+        let (view, position) = character_at(ws, cell)?;
+        let (id, buffer, _) = ws.text(view)?;
         let is_wanted = BufferSettings::new(ws.state(), buffer)
             .get(SETTING)
             .map_or(!ws.session.is_acme(), tools::is_switched_on);
@@ -169,18 +167,8 @@ impl Spot {
             return None;
         }
 
-        let area = ws.geometry.text_area(view)?;
-        let column = x.checked_sub(area.x)?;
-        let row = (shown.origin, y.checked_sub(area.y)?);
-        let (flow, _) = ws.flow(view)?;
-        let position = flow.read_row(buffer.text(), row, |row| {
-            let mut glyphs = row.glyphs.iter();
-            let glyph = glyphs.find(|glyph| column < glyph.column + glyph.width)?;
-            (glyph.column <= column).then_some(glyph.q)
-        })??;
-
         Some(Self {
-            cell: (x, y),
+            cell,
             buffer: id,
             version: buffer.version(),
             position,
