@@ -147,7 +147,8 @@ scenario("a viewer sees no control that it cannot use", async (user) => {
   const viewer = await user.visit(await user.link("--read-only"), await user.newProfile());
   await viewer.page.getByRole("treeitem", { name: "notes" }).click();
   await announced(viewer, "notes");
-  assert.deepEqual(await viewer.page.getByRole("button").allInnerTexts(), []);
+  const buttons = viewer.page.getByRole("button");
+  assert.deepEqual(await buttons.evaluateAll((all) => all.map((it) => it.ariaLabel)), ["Log out…"]);
   assert.equal(await viewer.page.locator(".closer.control").count(), 0);
   await checkAccessibility(viewer);
 });

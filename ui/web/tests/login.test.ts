@@ -94,6 +94,7 @@ scenario("a shared link shows the session, and only the menu logs its owner out"
     [owner, () => owner.press("Control+k", "Shift+Q")],
   ] as const) {
     await press();
+    await settle(tab);
     await button(tab.page, "Log out").click();
     await tab.waitForMessage("You have logged out");
   }
