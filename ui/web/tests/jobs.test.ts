@@ -123,7 +123,7 @@ scenario("the mouse restores a version, and its lines are announced", async (use
 
   await button(page, "History").click();
   await checkAccessibility(tab);
-  await choose(tab, "File's versions");
+  await choose(tab, "Local history of the file");
   for (const hasText of ["removed: first", "added: not first"]) {
     await page.getByRole("region").filter({ hasText }).waitFor({ state: "attached" });
   }

@@ -36,6 +36,7 @@ use crate::app::editor::folding;
 use crate::app::events::Effect;
 use crate::app::failure::{Result, miss};
 use crate::app::intent::{Intent, built_in, on_selection};
+use crate::app::overlay::dialog::file_picker;
 use crate::app::overlay::popup::KeyList;
 use crate::app::overlay::search::Switch;
 use crate::app::router::{Function, Router};
@@ -790,8 +791,9 @@ fn ask_to_duplicate(ui: &mut Router, ws: &mut Workspace) -> Result {
 
 fn ask_to_compare(ui: &mut Router, ws: &mut Workspace) -> Result {
     file_path(ws)?;
+    ui.route(ws, file_picker(ws))?;
     let prompt = ArgumentPrompt::for_command("Compare with", "Compare", Answers::Path);
-    ui.overlays.dialogs.ask_for_argument(ws, prompt);
+    ui.overlays.dialogs.ask_for_file(ws, prompt);
     Ok(())
 }
 

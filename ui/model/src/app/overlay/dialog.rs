@@ -5,6 +5,7 @@
 
 mod argument;
 mod buttons;
+mod file_choice;
 mod list;
 mod page;
 mod palette;
@@ -28,6 +29,7 @@ use apex_replica::protocol::request::TypedDaemonRequest;
 use apex_replica::replica::viewer::READ_ONLY;
 use apex_replica::replica::windows::tags;
 
+pub(crate) use self::file_choice::file_picker;
 use self::palette::Palette;
 use self::picker::{Picker, Step, Unlisted};
 use self::setting_list::Listed;
@@ -91,6 +93,8 @@ struct Dialog {
     owner: Owner,
     /// How far the keys that wait for it may be kept.
     secrecy: Secrecy,
+    /// The prompt that takes the chosen file, in place of the tool whose picker this is.
+    borrower: Option<Box<ArgumentPrompt>>,
 }
 
 #[derive(Debug, Default)]
@@ -133,6 +137,7 @@ impl Dialogs {
             picker,
             owner,
             secrecy,
+            borrower: None,
         })
     }
 
@@ -151,7 +156,7 @@ impl Dialogs {
 
     pub(crate) fn show_windows(&mut self, ws: &mut Workspace) {
         let entries = sources::windows(ws, ws.recent.all());
-        self.show(ws, "Windows", Shape::List, Owner::Lost)
+        self.show(ws, "Switch file", Shape::List, Owner::Lost)
             .fill(entries);
     }
 
@@ -172,14 +177,14 @@ impl Dialogs {
         if all.len() == 1 {
             return all.pop().map(Intent::Run);
         }
-        self.show(ws, "For this line", Shape::List, Owner::Lost)
+        self.show(ws, "Actions for this line", Shape::List, Owner::Lost)
             .fill(sources::tool_commands(all));
         None
     }
 
     pub(crate) fn show_peers(&mut self, ws: &mut Workspace) {
         let entries = sources::peers(ws);
-        self.show(ws, "Follow", Shape::List, Owner::Lost)
+        self.show(ws, "Follow a collaborator", Shape::List, Owner::Lost)
             .fill(entries);
     }
 
@@ -277,32 +282,19 @@ impl Dialogs {
     }
 
     pub(crate) fn show_settings(&mut self, ws: &mut Workspace) {
-        let entries = palette::setting_entries(ws);
-        self.show_setting_list(ws, "Your settings", entries);
+        let entries = setting_list::user_entries(ws);
+        self.show(ws, "Your settings", Shape::List, Owner::Lost)
+            .fill(entries);
     }
 
     pub(crate) fn show_project_settings(&mut self, ws: &mut Workspace) -> Result {
         let Some(root) = ws.home.as_ref().and_then(|home| home.project.clone()) else {
             return miss("this folder is not a project; switch to one first");
         };
-        let entries = palette::asking_entries(setting_list::of_project(ws, &root));
-        self.show_setting_list(ws, "This project's settings", entries);
+        let entries = setting_list::project_entries(ws, &root);
+        self.show(ws, "This project's settings", Shape::List, Owner::Lost)
+            .fill(entries);
         Ok(())
-    }
-
-    fn show_setting_list(&mut self, ws: &mut Workspace, title: &str, entries: Vec<palette::Entry>) {
-        // Unlike the palette, this list always shows the choices before it changes anything.
-        let entry = |(mut item, terms, target): palette::Entry| {
-            item.label = terms.phrases;
-            match target {
-                Target::Setting(setting) => {
-                    (item, Target::Ask(Listed::of(ws, setting).prompt.into()))
-                }
-                target => (item, target),
-            }
-        };
-        let entries = entries.into_iter().map(entry).collect();
-        self.show(ws, title, Shape::List, Owner::Lost).fill(entries);
     }
 
     /// Prepares for the dialog that a command may open. Returns the command if it can run now.
@@ -348,8 +340,9 @@ impl Dialogs {
     /// Returns the step by which a macro repeats an input to the dialog. A dialog that only chooses
     /// a command needs none.
     pub(crate) fn step_for(&self, input: &Input) -> Option<queue::Step> {
-        let Dialog { picker, owner, .. } = self.open.as_ref()?;
+        let dialog @ Dialog { picker, owner, .. } = self.open.as_ref()?;
         match owner {
+            _ if dialog.borrower.is_some() => Some(queue::Step::Gap),
             Owner::BuiltIn(targets) if !matches!(targets[..], [Target::Window(_), ..]) => None,
             Owner::Argument(prompt)
                 if matches!(prompt.purpose, Purpose::SaveAs(_) | Purpose::Resolve(..)) =>
@@ -499,6 +492,11 @@ impl Dialogs {
         let Some(choice) = choice else {
             return Ok(None);
         };
+        if let Some(prompt) = dialog.borrower.take() {
+            let file = dialog.picker.location();
+            self.cancel(ws);
+            return argument::conclude_with_file(ws, &prompt, file);
+        }
         let Dialog { picker, owner, .. } = self.open.take().ok_or(Failure::Evident)?;
         self.conclude(ws, picker, owner, choice)
     }
@@ -661,8 +659,8 @@ impl Dialogs {
             options.title += &format!(" (in {root})");
         }
 
-        self.open
-            .take_if(|dialog| matches!(dialog.owner, Owner::Expected { .. }));
+        let is_placeholder = |dialog: &mut Dialog| matches!(dialog.owner, Owner::Expected { .. });
+        let placeholder = self.open.take_if(is_placeholder);
         let shape = if is_prompt { Shape::Line } else { Shape::List };
         let mut picker = Picker::new(options, shape, ws.now);
         picker.origin = tools::badge(ws, name);
@@ -670,7 +668,10 @@ impl Dialogs {
         if is_prompt {
             stem::select(ws, &mut picker.field);
         }
-        self.replace(ws, picker, Owner::Tool { tool, id });
+        let dialog = self.replace(ws, picker, Owner::Tool { tool, id });
+        if let Some(prompt) = placeholder.and_then(|placeholder| placeholder.borrower) {
+            dialog.lend_to(prompt);
+        }
     }
 
     fn change(

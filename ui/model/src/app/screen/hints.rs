@@ -175,7 +175,7 @@ pub(crate) fn list(ws: &Workspace, bindings: &Bindings) -> KeyHints<Key> {
         })
     };
     let hints = offers(ws, bindings).into_iter().filter_map(hint);
-    KeyHints::new("Keys here".into(), hints.collect())
+    KeyHints::new("Keys of this panel".into(), hints.collect())
 }
 
 /// Returns the row below the body of the list, or below both sides of the comparison.

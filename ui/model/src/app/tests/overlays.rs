@@ -2,6 +2,7 @@
 
 mod colours;
 mod hover;
+mod lists;
 
 use apex_replica::protocol::channel::{ToTool, ToUi};
 use apex_replica::protocol::overlay::{
@@ -20,7 +21,11 @@ struct Rig {
 
 impl Rig {
     fn new(source: &str) -> Self {
-        let mut world = World::new(80, 24);
+        Self::with_width(80, source)
+    }
+
+    fn with_width(width: u16, source: &str) -> Self {
+        let mut world = World::new(width, 24);
         let window = world.open("/t/a.txt", source);
         let mut rig = Self { world, window };
         rig.world

@@ -32,7 +32,7 @@ pub(super) fn write_shortened(
 
     let spare_width = area.width.saturating_sub(width_of(rest.text));
     let path_start = match first_word.text.contains('/') {
-        true => start_to_fit(first_word.text, spare_width.max(area.width / 3)),
+        true => start_of_path(first_word.text, spare_width.max(area.width / 3)),
         false => 0,
     };
     let area = first_word.write_from(path_start, grid, area, role);
@@ -41,9 +41,17 @@ pub(super) fn write_shortened(
 
 /// Returns a path whole if it fits in a width, and otherwise its end.
 pub(super) fn end_of_path(path: &str, width: u16) -> String {
-    match start_to_fit(path, width) {
+    match start_of_path(path, width) {
         0 => path.into(),
         start => format!("…{}", &path[start..]),
+    }
+}
+
+/// Like [`start_to_fit`], but leaves out the whole of a folder's name that would be cut.
+fn start_of_path(path: &str, width: u16) -> usize {
+    match start_to_fit(path, width) {
+        0 => 0,
+        start => start + path[start..].trim_end_matches('/').find('/').unwrap_or(0),
     }
 }
 

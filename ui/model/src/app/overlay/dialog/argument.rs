@@ -6,7 +6,7 @@ use apex_commands::exec::{Invocation, Resolution, Saving};
 use apex_replica::ids::ViewId;
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::BufferKind;
-use apex_replica::protocol::overlay;
+use apex_replica::protocol::overlay::{self, Location};
 use apex_replica::text::name;
 
 use super::list::item;
@@ -115,6 +115,18 @@ pub(super) fn conclude(
             key,
             root: Some(root),
         } => settings::keep_for_project(ws, root, key, answer).map(|()| None),
+    }
+}
+
+/// Completes a prompt's command line with the file that was chosen in a picker.
+pub(super) fn conclude_with_file(
+    ws: &Workspace,
+    prompt: &ArgumentPrompt,
+    file: Option<Location>,
+) -> Result<Option<Intent>> {
+    match (&prompt.purpose, file) {
+        (Purpose::Command(line), Some(file)) => complete(ws, prompt, line, &file.path).map(Some),
+        _ => miss("nothing was done, because that row is not a file"),
     }
 }
 

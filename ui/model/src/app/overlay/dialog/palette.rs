@@ -1,7 +1,6 @@
 //! The palette, as a view of the table, with the settings and the catalogue's tools after it.
 
 use apex_config::actions::Place;
-use apex_config::settings::{self, SETTINGS};
 use apex_replica::ids::RequestId;
 use apex_replica::protocol::catalogue::{CatalogueRequest, ListedTool, Listing, ToolState};
 use apex_replica::protocol::overlay::Item;
@@ -15,7 +14,6 @@ use crate::app::part::Reply;
 use crate::app::table::{ArgumentPrompt, Row};
 use crate::app::workspace::Workspace;
 use crate::app::workspace::session::Asked;
-use crate::input::Input;
 use crate::input::keymap::Binding;
 
 const RECENT_COUNT_MAX: usize = 10;
@@ -41,7 +39,8 @@ impl Palette {
         let rows = bindings.table(ws).listed_in(Place::Palette);
         let rows = rows.filter(|row| row.is_offered && !row.name().is_empty());
         let rows = rows.map(|row| self.entry(ws, bindings, &active, row));
-        rows.chain(setting_entries(ws)).collect()
+        let settings = setting_list::of_user(ws).into_iter().map(setting_entry);
+        rows.chain(settings).collect()
     }
 
     pub(super) fn remember(&mut self, label: &str) {
@@ -101,32 +100,12 @@ impl Palette {
     }
 }
 
-/// Returns apex's settings, and then those of tools.
-pub(super) fn setting_entries(ws: &Workspace) -> Vec<Entry> {
-    let own = SETTINGS.iter().map(|setting| {
-        let target = match setting.key {
-            settings::THEME => command("Theme".into()),
-            settings::PER_PROJECT => command("Settings".into()),
-            _ => Target::Setting(setting),
-        };
-        setting_entry(&Listed::of(ws, setting), target)
-    });
-    own.chain(asking_entries(setting_list::of_tools(ws)))
-        .collect()
-}
-
-/// Returns rows that ask for the values of these settings.
-pub(super) fn asking_entries(all: Vec<Listed>) -> Vec<Entry> {
-    let entry = |listed: Listed| setting_entry(&listed, Target::Ask(listed.prompt.clone().into()));
-    all.into_iter().map(entry).collect()
-}
-
-fn setting_entry(listed: &Listed, target: Target) -> Entry {
-    let label = format!("Settings: {}", listed.key);
+fn setting_entry((listed, target): (Listed, Target)) -> Entry {
+    let label = format!("Settings: {}", listed.label);
     let terms = Terms {
         names: Vec::new(),
         label: label.clone(),
-        phrases: listed.key.clone(),
+        phrases: format!("{0}, settings {0}", listed.key),
         help: listed.help.clone(),
         standing: Standing::Setting,
     };
@@ -141,7 +120,7 @@ fn tool_entry(tool: ListedTool) -> Option<Entry> {
         ToolState::Enabled => return None,
     };
     let label = format!("{verb} the tool {}", tool.name);
-    let target = command(format!("Tools {}", tool.name));
+    let target = Target::command(format!("Tools {}", tool.name));
     let terms = Terms {
         names: Vec::new(),
         label: label.clone(),
@@ -150,11 +129,4 @@ fn tool_entry(tool: ListedTool) -> Option<Entry> {
         standing: Standing::Catalogue,
     };
     Some((item(label, tool.summary), terms, target))
-}
-
-fn command(line: String) -> Target {
-    Target::Input {
-        input: Input::command(line),
-        arguments: "",
-    }
 }

@@ -2,29 +2,38 @@
 
 use std::collections::BTreeSet;
 
+use apex_commands::exec;
 use apex_config::actions;
 use apex_config::settings::{self, SETTINGS, Setting};
 use apex_replica::model::records::{self, PROJECT_SETTING, PathDigest, Scope};
+use apex_replica::protocol::overlay::Item;
 
-use crate::app::table::{Answers, ArgumentPrompt, Purpose, setting_key};
+use super::list::item;
+use super::sources::{Entries, Target};
+use crate::app::table::{Answers, ArgumentPrompt, Purpose, capitalized, setting_key};
 use crate::app::workspace::Workspace;
+use crate::view::file_row::shortened;
+
+/// The cells of the column of values.
+const VALUE_WIDTH: usize = 10;
 
 /// A setting, and the question that changes it.
 #[derive(Debug)]
 pub(super) struct Listed {
     pub(super) key: String,
+    pub(super) label: String,
     pub(super) help: String,
     pub(super) prompt: ArgumentPrompt,
 }
 
 impl Listed {
-    fn new(key: &str, help: &str, answers: Answers, present: Option<&str>) -> Self {
+    fn new(key: &str, label: &str, help: &str, answers: Answers, present: Option<&str>) -> Self {
         let advice = match answers {
             Answers::OneOf(_) => "",
             _ => " (leave empty to follow settings.toml)",
         };
         let prompt = ArgumentPrompt {
-            title: format!("{key}{advice}"),
+            title: format!("{label}{advice}"),
             purpose: Purpose::Setting {
                 key: key.into(),
                 root: None,
@@ -35,6 +44,7 @@ impl Listed {
         };
         Self {
             key: key.into(),
+            label: label.into(),
             help: help.replace('`', "\""),
             prompt,
         }
@@ -54,6 +64,7 @@ impl Listed {
         let value = Some(value_of(ws, setting)).filter(|value| *value != settings::UNSET);
         Self::new(
             setting.key,
+            setting.label,
             setting.help,
             answers,
             value.map(|it| setting.canonical(it)),
@@ -62,8 +73,57 @@ impl Listed {
 
     pub(super) fn detail(&self) -> String {
         let value = self.prompt.present.as_deref().unwrap_or(settings::UNSET);
-        format!("= {value:9} {}", self.help)
+        let value = shortened(value, VALUE_WIDTH);
+        let help = format!("{} Key: {}", self.help, self.key);
+        format!("= {value:VALUE_WIDTH$} {}", help.trim_start())
     }
+
+    fn asking(&self) -> Target {
+        Target::Ask(self.prompt.clone().into())
+    }
+}
+
+/// Returns apex's settings, and then those of tools, each with what choosing it does.
+pub(super) fn of_user(ws: &Workspace) -> Vec<(Listed, Target)> {
+    let own = SETTINGS.iter().map(|setting| {
+        let target = match setting.key {
+            settings::THEME => Target::command("Theme".into()),
+            settings::PER_PROJECT => Target::command("Settings".into()),
+            _ => Target::Setting(setting),
+        };
+        (Listed::of(ws, setting), target)
+    });
+    let of_tools = of_tools(ws).into_iter().map(|listed| {
+        let target = listed.asking();
+        (listed, target)
+    });
+    own.chain(of_tools).collect()
+}
+
+/// Returns the list of the user's settings. Unlike the palette, it always shows the choices before
+/// it changes anything.
+pub(super) fn user_entries(ws: &Workspace) -> Entries {
+    let entry = |(listed, target): (Listed, Target)| {
+        let target = match target {
+            Target::Setting(_) => listed.asking(),
+            other => other,
+        };
+        (item(listed.label.clone(), listed.detail()), target)
+    };
+    let settings = of_user(ws).into_iter().map(entry);
+    settings.chain(format_on_save()).collect()
+}
+
+/// This is a permission of tools and has no key, but people look for it among the settings.
+fn format_on_save() -> Option<(Item, Target)> {
+    let command = exec::find("FormatOnSave")?;
+    let answers = Answers::OneOf(vec!["on".into(), "off".into()]);
+    let prompt = ArgumentPrompt::for_command(command.label, command.name, answers);
+    let detail = format!("  {:VALUE_WIDTH$} {}.", "", capitalized(command.help));
+    Some((
+        item(command.label.into(), detail),
+        Target::Ask(prompt.into()),
+    ))
 }
 
 /// Returns the value of a setting that is in effect.
@@ -73,7 +133,7 @@ pub(super) fn value_of<'a>(ws: &'a Workspace, setting: &Setting) -> &'a str {
 }
 
 /// Returns the settings that tools describe in their manifests, and any others that are set.
-pub(super) fn of_tools(ws: &Workspace) -> Vec<Listed> {
+fn of_tools(ws: &Workspace) -> Vec<Listed> {
     let meta = ws.state().meta();
     let mut known = BTreeSet::from_iter(SETTINGS.iter().map(|setting| setting.key.to_owned()));
 
@@ -85,6 +145,7 @@ pub(super) fn of_tools(ws: &Workspace) -> Vec<Listed> {
             all.push(Listed::new(
                 &key,
                 &row.label,
+                "",
                 answers,
                 ws.session.setting(&key),
             ));
@@ -96,6 +157,7 @@ pub(super) fn of_tools(ws: &Workspace) -> Vec<Listed> {
         if is_users && !known.contains(key) {
             all.push(Listed::new(
                 key,
+                key,
                 "A tool's setting.",
                 Answers::Text,
                 Some(value),
@@ -106,21 +168,21 @@ pub(super) fn of_tools(ws: &Workspace) -> Vec<Listed> {
 }
 
 /// Returns the settings that a project can have, with its own values where it has them.
-pub(super) fn of_project(ws: &Workspace, root: &str) -> Vec<Listed> {
+pub(super) fn project_entries(ws: &Workspace, root: &str) -> Entries {
     let id = PathDigest::of(root.trim_end_matches('/'));
     let is_allowed = |it: &&Setting| settings::refusal_for_project(it.key, true).is_none();
 
-    let listed = |setting: &Setting| {
+    let entry = |setting: &Setting| {
         let mut listed = Listed::of(ws, setting);
         let own = PROJECT_SETTING.at((id, setting.key)).get(ws.state().meta());
         let prompt = &mut listed.prompt;
         prompt.present = own.map(String::from).or(prompt.present.take());
-        prompt.title = format!("{} in this project", setting.key);
+        prompt.title = format!("{} in this project", setting.label);
         prompt.purpose = Purpose::Setting {
             key: setting.key.into(),
             root: Some(root.into()),
         };
-        listed
+        (item(setting.label.into(), listed.detail()), listed.asking())
     };
-    SETTINGS.iter().filter(is_allowed).map(listed).collect()
+    SETTINGS.iter().filter(is_allowed).map(entry).collect()
 }

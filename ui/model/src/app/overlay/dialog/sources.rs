@@ -44,6 +44,15 @@ pub(super) enum Target {
     Button(ToolButton),
 }
 
+impl Target {
+    pub(super) fn command(line: String) -> Self {
+        Self::Input {
+            input: Input::command(line),
+            arguments: "",
+        }
+    }
+}
+
 pub(super) type Entries = Vec<(Item, Target)>;
 
 pub(super) fn tool_commands(all: Vec<exec::Invocation>) -> Entries {
@@ -165,9 +174,7 @@ fn name_terminal(ws: &Workspace, window: WindowId, item: &mut Item) {
 pub(super) fn peers(ws: &Workspace) -> Entries {
     let entry = |other: &Participant| {
         let item = item(other.name.clone(), presence::detail(ws, other));
-        let input = Input::command(format!("Follow {}", other.name));
-        let arguments = "";
-        (item, Target::Input { input, arguments })
+        (item, Target::command(format!("Follow {}", other.name)))
     };
     ws.peers.others.iter().map(entry).collect()
 }

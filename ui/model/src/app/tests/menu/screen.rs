@@ -57,7 +57,7 @@ fn no_kind_of_window_shows_an_internal_name_or_a_cut_hint() {
             world.input(0, Input::command("Notices"));
         }),
         ("a.rs history diff", |world, _| compare(world)),
-        ("Keys here", |world, _| {
+        ("Keys of this panel", |world, _| {
             world.input(0, Input::action("show-keys"));
         }),
         ("-sh\n", |world, _| world.show_terminal()),
@@ -85,7 +85,7 @@ fn no_kind_of_window_shows_an_internal_name_or_a_cut_hint() {
             let count = rows.iter().filter(|row| row.contains(more)).count();
             assert_eq!(
                 count,
-                usize::from(has_hints && title != "Keys here"),
+                usize::from(has_hints && title != "Keys of this panel"),
                 "{text}"
             );
         }
@@ -102,7 +102,7 @@ fn hints_take_one_row_and_the_list_has_the_rest() {
     }
     world.keys("z");
     assert_eq!(world.commands_sent(), ["Toggle -all"]);
-    assert!(!world.screen_has("Keys here"));
+    assert!(!world.screen_has("Keys of this panel"));
 }
 
 #[test]
