@@ -60,8 +60,11 @@ fn any_name_can_be_completed_opened_edited_and_saved() {
 #[test]
 fn a_click_in_a_listing_opens_the_whole_name() {
     let home = Home::new();
-    home.file("one (two) |three", b"found it\n");
-    let mut ui = Pty::apex(&home, &[text(&home.files())]);
+    fs::create_dir(home.files().join("sub")).unwrap();
+    home.file("sub/one (two) |three", b"found it\n");
+    let mut ui = Pty::apex(&home, &[]);
+    ui.click(Button::B1, ui.wait_for("sub/"));
+    ui.wait_tag("sub/");
     ui.click(Button::B3, ui.wait_for("two"));
     ui.wait_for("found it");
 }

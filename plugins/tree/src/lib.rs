@@ -117,6 +117,8 @@ impl Tree {
         }
         if let Some(file) = &file {
             view.reveal(file);
+            // After `apex src`, the user expects to see what that directory holds.
+            view.try_expand(file);
         }
         let shown = view.show(call.is_interactive().then_some(call.call));
         self.views.push(view);

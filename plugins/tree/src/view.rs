@@ -249,7 +249,7 @@ impl View {
     }
 
     /// A collapsed directory that cannot be read stays so. The user sees why when expanding it.
-    fn try_expand(&mut self, path: &str) {
+    pub fn try_expand(&mut self, path: &str) {
         if !self.outline.is_directory(path) {
             return;
         }

@@ -244,6 +244,24 @@ fn a_project_gets_its_tree_back_after_a_switch_and_in_a_new_ui() {
 }
 
 #[test]
+fn the_first_screen_follows_the_directory_in_which_apex_starts() {
+    let home = Home::new();
+    fs::create_dir(home.files().join("src")).unwrap();
+    home.file("src/inner.txt", b"");
+    home.commit_files();
+    home.add_tool("tree");
+
+    for directory in ["src", ""] {
+        let directory = home.files().join(directory);
+        let mut ui = Pty::apex_of(&home, &[], |command| command.cwd(&directory));
+        ui.wait_for("▾ src");
+        ui.wait_for("New here?");
+        ui.keys("\x11");
+        ui.end();
+    }
+}
+
+#[test]
 fn a_deleted_file_takes_its_window_with_it() {
     let mut editor = project(true);
     editor.command("New next.txt");

@@ -48,6 +48,8 @@ const NO_WINDOW: WindowId = WindowId::new(0);
 
 #[derive(Debug, Default)]
 pub(crate) struct Start {
+    /// The listing to cover during start-up, so that it does not flash up.
+    pub(crate) coming: Option<WindowId>,
     /// `None` while it is not shown.
     source: Option<Source>,
     page: Page<Input>,
@@ -77,6 +79,7 @@ impl Start {
 
     /// `awaits_tool` is whether keys wait for a tool's command, which may be the one for the tree.
     pub(crate) fn update(&mut self, ws: &mut Workspace, bindings: &Bindings, awaits_tool: bool) {
+        self.coming = None;
         let source = Source::of(ws, bindings);
         if !awaits_tool && self.tree.update(ws, source.is_some()) {
             run(ws, tree::COMMAND.into());
@@ -215,7 +218,10 @@ impl Start {
     }
 
     fn area(&self, ws: &Workspace) -> Option<Rect> {
-        self.source.as_ref().and_then(|_source| area(ws))
+        match self.source {
+            Some(_) => area(ws, ws.geometry.panes.first_screen()),
+            None => area(ws, Some(self.coming?)),
+        }
     }
 
     fn click(&self, ws: &mut Workspace, area: Rect, mouse: Mouse) -> Option<Intent> {
@@ -282,7 +288,8 @@ impl Overlay for Start {
 
 impl Source {
     fn of(ws: &Workspace, bindings: &Bindings) -> Option<Self> {
-        area(ws)?;
+        let listing = ws.geometry.panes.first_screen();
+        area(ws, listing)?;
         let root = ws.own_project()?.clone();
 
         let table = bindings.table(ws);
@@ -290,10 +297,11 @@ impl Source {
         let rows = main.chain(table.listed_in(Place::StartFiles));
         let offered = rows.filter(|row| row.is_offered);
 
-        // Until the tools are known, the entries would only flash up.
-        let expects_tree =
-            tree::tool(ws).is_some() || TOOLS_UNLISTED.get(ws.state().meta()).is_some();
-        let listing = match ws.geometry.panes.first_screen() {
+        // The entries must not flash up while the tree's tool is being found or loaded.
+        let has_tool = table.named(tree::COMMAND).is_some_and(|row| row.is_offered)
+            || TOOLS_UNLISTED.get(ws.state().meta()).is_some();
+        let expects_tree = has_tool && tree::has_room(ws);
+        let listing = match listing {
             Some(window) if !expects_tree => Some((window, ws.end_of(ViewId::Body(window)))),
             _ => None,
         };
@@ -354,14 +362,14 @@ fn entries(ws: &Workspace, listing: WindowId) -> Vec<String> {
     names.into_iter().map(path).collect()
 }
 
-/// Returns the place of the page, if there is no file to show.
-fn area(ws: &Workspace) -> Option<Rect> {
+/// Returns the place of the page: that of a listing, or else the space that no window takes.
+fn area(ws: &Workspace, listing: Option<WindowId>) -> Option<Rect> {
     let geometry = &ws.geometry;
     if !geometry.options.has_status_row || ws.session.is_viewer() {
         return None;
     }
 
-    if let Some(listing) = geometry.panes.first_screen() {
+    if let Some(listing) = listing {
         let (.., window) = geometry.visible.window(listing)?;
         let has_tag = ws.focus == Some(ViewId::Tag(listing));
         let tag_rows = if has_tag { window.tag.height } else { 0 };

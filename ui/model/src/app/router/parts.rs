@@ -149,6 +149,8 @@ impl Router {
         if self.startup.is_finished() {
             let awaits_tool = self.running.wait(&self.commands.engine) == Some(Awaited::Tool);
             self.overlays.start.update(ws, &self.bindings, awaits_tool);
+        } else {
+            self.overlays.start.coming = self.startup.coming_first_screen(ws);
         }
         self.overlays.hover.advance(ws);
         if !self.overlays.has_keyboard() {

@@ -89,6 +89,14 @@ impl Startup {
         !self.is_finished && self.shown.is_empty() && (has_unopened || is_opening)
     }
 
+    /// Returns the listing that will become the first screen once start-up has finished.
+    pub(crate) fn coming_first_screen(&self, ws: &Workspace) -> Option<WindowId> {
+        let (window, name) = only_listing(ws)?;
+        let mut paths = self.paths.iter();
+        let has_other_file = paths.any(|path| path.trim_end_matches('/') != name);
+        (ws.has_panes() && !has_other_file).then_some(window)
+    }
+
     /// Stops waiting for the files.
     pub(crate) const fn abandon(&mut self) {
         self.is_finished = true;
@@ -246,7 +254,8 @@ impl Startup {
 
     fn choose_listing(&mut self, ws: &mut Workspace, path: String) {
         let files = &self.opening.files;
-        let replaces = fresh_window(ws.node(), &path);
+        let earlier = || earlier_first_screen(ws, &path);
+        let replaces = fresh_window(ws.node(), &path).or_else(earlier);
         let listing = only_listing(ws);
         let is_listed =
             |path: &str| listing.is_some_and(|(_, name)| name == path.trim_end_matches('/'));
@@ -401,6 +410,17 @@ fn only_listing(ws: &Workspace) -> Option<(WindowId, &str)> {
     let is_edited = body.undo_group().is_some() || tag.undo_group().is_some();
     (body.kind() == BufferKind::Directory && !is_edited)
         .then(|| (window, body.name().trim_end_matches('/')))
+}
+
+/// Returns the listing that an earlier UI has left, which was started elsewhere in the project.
+fn earlier_first_screen(ws: &Workspace, directory: &str) -> Option<WindowId> {
+    let root = ws.home.as_ref()?.project.as_ref()?;
+    let directory = home::as_directory(directory);
+    let (window, name) = ws.geometry.panes.only_listing(ws.state())?;
+
+    let is_elsewhere = name != &*directory && name.starts_with(&**root);
+    let can_replace = ws.has_panes() && !ws.session.is_acme() && !ws.session.has_company();
+    (is_elsewhere && directory.starts_with(&**root) && can_replace).then_some(window)
 }
 
 /// Returns whether a view is outside a directory. A shell never is, wherever it has gone, unless it

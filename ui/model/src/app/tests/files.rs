@@ -474,6 +474,23 @@ fn the_first_screen_is_not_shown_while_a_file_of_the_command_line_opens() {
     assert!(screen.contains("a.txt") && !screen.contains("New here"));
 }
 
+#[test]
+fn the_listing_does_not_flash_up_before_the_first_screen() {
+    let mut world = World::new(80, 24);
+    let size = world.uis[0].app.ws.geometry.size;
+    let opening = Opening {
+        directory: Some("/u".into()),
+        ..Opening::default()
+    };
+    world.add_ui_with(opening, size, Takeover::Transfer);
+    hold_back_opens(&mut world);
+    world.update(1, Event::Due);
+
+    let screen = world.uis[1].app.grid().to_text();
+    assert!(!world.uis[1].app.router.startup.is_finished());
+    assert!(screen.contains("apex") && !screen.contains("a.txt"));
+}
+
 /// Delivers the messages of two UIs, except for their requests to open files, which it returns.
 fn hold_back_opens(world: &mut World) -> Vec<ClientMessage> {
     let is_open = |message: &mut ClientMessage| {

@@ -54,21 +54,18 @@ impl Tree {
     }
 }
 
-/// Returns the tree's tool, if it can run and the screen has room for a panel at the side.
-pub(super) fn tool(ws: &Workspace) -> Option<&str> {
-    let geometry = &ws.geometry;
-    if !ws.has_panes() || geometry.is_phone() || geometry.size.width < SCREEN_WIDTH_MIN {
-        return None;
-    }
-    ws.state().meta().tool_of(COMMAND)
+/// Returns whether the screen can show a panel at its side.
+pub(super) fn has_room(ws: &Workspace) -> bool {
+    ws.has_panes() && !ws.geometry.is_phone() && ws.geometry.size.width >= SCREEN_WIDTH_MIN
 }
 
-/// Returns the same, unless the tree is open already or would cover another panel.
+/// Returns the tree's tool once it runs, unless the tree is open or would cover another panel.
 fn tool_to_ask(ws: &Workspace) -> Option<&str> {
-    let tool = tool(ws)?;
+    let tool = ws.state().meta().tool_of(COMMAND)?;
     let docks = &ws.geometry.panes.shown.docks;
     let is_side_free = docks.at(Side::Left).next().is_none() && panel_of(ws, tool).is_none();
-    (is_side_free && ws.session.is_live() && ws.session.is_leading()).then_some(tool)
+    let can_open = ws.session.is_live() && ws.session.is_leading();
+    (has_room(ws) && is_side_free && can_open).then_some(tool)
 }
 
 fn panel_of(ws: &Workspace, tool: &str) -> Option<WindowId> {

@@ -138,7 +138,10 @@ impl Panes {
         let kept = focus.or(self.active);
         self.shown.zoomed.take_if(|zoomed| Some(*zoomed) != kept);
 
-        self.first_screen = project.and_then(|root| self.only_listing(state, root));
+        self.first_screen = match self.only_listing(state).zip(project) {
+            Some(((window, name), root)) if is_first_screen(state, name, root) => Some(window),
+            _ => None,
+        };
         if !self.is_isolated {
             // Waiting for the project would shift the tabs under the pointer once it is known.
             let root = project.or_else(|| USER_PROJECT.get(top));
@@ -148,8 +151,8 @@ impl Panes {
         }
     }
 
-    /// Returns the only document, if it is the unedited listing with which apex starts.
-    fn only_listing(&self, state: &State, root: &str) -> Option<WindowId> {
+    /// Returns the only document and its name, if it is an unedited listing.
+    pub(crate) fn only_listing<'a>(&self, state: &'a State) -> Option<(WindowId, &'a str)> {
         let documents = &self.catalog.documents;
         if documents.len() != 1 {
             return None;
@@ -157,11 +160,8 @@ impl Panes {
 
         let window = *documents.first()?;
         let buffer = body(state, window)?;
-        let is_first_screen = buffer.kind() == BufferKind::Directory
-            && buffer.undo_group().is_none()
-            && [root, state.user_directory()].contains(&buffer.name())
-            && Options::of(state).has_status_row;
-        is_first_screen.then_some(window)
+        let is_listing = buffer.kind() == BufferKind::Directory && buffer.undo_group().is_none();
+        is_listing.then(|| (window, buffer.name()))
     }
 
     /// The user has not asked for the listing with which apex starts, so it has a tab only while
@@ -378,6 +378,11 @@ impl Panes {
 
 fn body(state: &State, window: WindowId) -> Option<&Buffer> {
     text_of(state, ViewId::Body(window)).map(|(_, buffer)| buffer)
+}
+
+/// Returns whether the first screen covers the listing of a directory, if that is all there is.
+fn is_first_screen(state: &State, directory: &str, root: &str) -> bool {
+    [root, state.user_directory()].contains(&directory) && Options::of(state).has_status_row
 }
 
 /// Returns whether a panel's tool is no longer installed. The panel is then hidden, not deleted,
