@@ -71,8 +71,7 @@ scenario("typing after a click stages nothing, and a double click acts once", as
   await tab.press("Enter");
   await tab.waitFor("see comment");
   await tab.press("Control+s");
-  await tab.waitFor("saved notes");
-  assert.match(user.read("notes"), /see comment/);
+  await user.waitForFile("notes", "see comment\nnewer\n");
   assert.equal(await user.run("git", "status", "--short"), " M notes\n M other\n");
 
   // The next file's button moves under the pointer.
@@ -81,6 +80,17 @@ scenario("typing after a click stages nothing, and a double click acts once", as
   await page.getByRole("treeitem", { name: "Staged" }).waitFor();
   await button(page.getByRole("toolbar", { name: "Window" }), "Commit").click();
   await page.getByRole("textbox", { name: "Commit message" }).waitFor({ state: "attached" });
+  assert.equal(await user.run("git", "status", "--short"), "M  notes\n M other\n");
+});
+
+scenario("a hunk's button in the diff stages it", async (user) => {
+  await changeTwoFiles(user);
+  const tab = await user.open();
+  await button(tab.page, "Git status").click();
+  await tab.waitFor("[Stage] [Discard]");
+  const { x, y } = await find(tab, "[Stage]");
+  await tab.page.mouse.click(x, y);
+  await tab.page.getByRole("treeitem", { name: "Staged" }).waitFor();
   assert.equal(await user.run("git", "status", "--short"), "M  notes\n M other\n");
 });
 
