@@ -12,6 +12,7 @@ use super::stats::{Samples, now};
 use super::table::{Table, figure, ratio};
 use super::terminal::Terminal;
 use crate::harness::Home;
+use crate::harness::screen::FIRST_SCREEN;
 
 /// A program that shows something.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -27,7 +28,7 @@ const PROGRAMS: [Program; 5] = [
     Program {
         name: "apex",
         arguments: &[],
-        greeting: "▎",
+        greeting: FIRST_SCREEN,
     },
     Program {
         name: "vim",

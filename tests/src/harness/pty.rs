@@ -160,7 +160,7 @@ impl Pty {
         })
     }
 
-    /// Waits for the tag of a window that has no unsaved changes.
+    /// Waits for the tag of a window that has no unsaved changes, or for the first screen.
     #[track_caller]
     pub fn wait_for_window(&self) -> (u16, u16) {
         self.wait("a window", Screen::find_saved_window)

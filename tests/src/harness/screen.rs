@@ -15,6 +15,9 @@ const SAVED_MARKS: [char; 2] = ['▎', '□'];
 /// Those and the marks of unsaved changes.
 pub(super) const TAG_MARKS: [char; 4] = ['▎', '□', '•', '■'];
 
+/// The start of a row that the first screen always has.
+pub const FIRST_SCREEN: &str = "Menu    ";
+
 /// The cells of a terminal, and what it was told.
 pub struct Screen {
     term: Term<VoidListener>,
@@ -114,11 +117,13 @@ impl Screen {
             .or_else(|| (1..self.term.screen_lines()).find_map(beside_box))
     }
 
-    /// Returns the start of the tag of a window that has no unsaved changes.
+    /// Returns the start of the tag of a window that has no unsaved changes, or else a place on
+    /// the first screen, which covers its window's tag.
     #[must_use]
     pub fn find_saved_window(&self) -> Option<(u16, u16)> {
         let mut marks = SAVED_MARKS.iter();
-        marks.find_map(|mark| self.find(&mark.to_string()))
+        let tag = marks.find_map(|mark| self.find(&mark.to_string()));
+        tag.or_else(|| self.find(FIRST_SCREEN))
     }
 
     /// Returns the foreground colour of the first cell of a text.

@@ -90,7 +90,8 @@ scenario("the three buttons, the chords and the system clipboard work", async (u
   await tab.press("Control+End", "Control+v");
   await tab.waitFor("<b>pasted</b>");
   // A tag shows its commands under the pointer.
-  await mouse.move((await find(tab, "three")).x, (await find(tab, "•")).y);
+  const [first, second] = [await find(tab, "three"), await find(tab, "wide")];
+  await mouse.move(first.x, first.y - (second.y - first.y));
   const put = await find(tab, "Put");
   await mouse.click(put.x, put.y, { button: "middle" });
   const rest = "日本語😀 wide\nabcdefgh narrow\nother\n<b>pasted</b>\n";
