@@ -126,17 +126,17 @@ fn what_a_formatter_complains_of_is_shown_with_the_name_of_the_file() {
             .contains("there is no program rustfmt here")
     });
     assert_eq!(on_disk(&path), "fn  x\n");
+    // An unnamed window needs only a language.
+    pty.keys("\x1bnnew  text\x1bxFmt\r");
+    pty.wait_for("this window has no language");
+    pty.keys("\x1bxLanguage go\r\x1bxFmt\r");
+    pty.wait_for("new text");
     // The formatter does not need the directory of a new file.
     home.ok(&["open", "gone/c.go"]);
     pty.wait_tag("c.go");
     pty.keys(&format!("x  y{PUT}"));
     let path = home.files().join("gone/c.go");
     peer.wait_buffer(&path, |buffer| *buffer.text() == "x y".into());
-    // Nor does it need a file.
-    pty.keys("\x1bnnew  text\x1bxFmt\r");
-    pty.wait_for("this window has no language");
-    pty.keys("\x1bxLanguage go\r\x1bxFmt\r");
-    pty.wait_for("new text");
 }
 
 #[test]
