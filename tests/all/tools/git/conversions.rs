@@ -42,7 +42,7 @@ fn lines_that_a_filter_drops_survive_whatever_happens_to_the_filter() {
     };
     let object_count = objects();
     assert_says(&at(&editor, "2", "Blame"), " Lovelace ");
-    assert_says(&at(&editor, "3", "Blame"), "does not store this line");
+    assert_says(&at(&editor, "3", "Blame"), "filter changes or drops it");
     assert_says(&at(&editor, "4", "Blame"), "Not committed yet");
     assert_says(&at(&editor, "3", "RevertHunk"), "no change here");
     let diff = "@@ -1,2 +1,2 @@ a:4\n a\n-b\n+B\n";
