@@ -42,6 +42,8 @@ pub const PROMPTS: [&str; 4] = ["BreakIf", "BreakLog", "DebugSet", "DebugWatch"]
 /// Each of these cancels an earlier one that still waits for the user.
 pub const EXCLUSIVE: [&str; 4] = ["Debug", "DebugTest", "DebugRestart", "DebugStop"];
 
+const NO_FILE: &str = "there is nothing to debug here; go to a source file first";
+
 /// When a command finishes.
 pub enum Finish {
     Now,
@@ -145,12 +147,13 @@ async fn start(debugger: &RefCell<Debugger>, call: &Call) -> Result<Finish> {
     let last = last.and_then(|(last_root, target)| (last_root == root).then_some(target));
     let target = match last {
         Some(last) if is_restart => last,
-        last => match (launch::choose(call, &root).await?, last) {
-            (Some(chosen), Some(last)) if chosen.lacks_file() && call.arguments().is_empty() => {
-                last
-            }
-            (Some(chosen), _) => chosen,
-            (None, _) => return Ok(Finish::Now),
+        last => match launch::choose(call, &root).await? {
+            Some(chosen) if chosen.lacks_file() => match last {
+                Some(last) if call.arguments().is_empty() => last,
+                _ => return Err(Error::failed(NO_FILE)),
+            },
+            Some(chosen) => chosen,
+            None => return Ok(Finish::Now),
         },
     };
     runners::save_project(&root).await?;
