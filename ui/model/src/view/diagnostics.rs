@@ -17,8 +17,9 @@ const KINDS: &[Kind] = &[
 
 /// Returns the layers whose diagnostics are shown.
 pub(crate) fn layers(store: &Store, buffer: BufferId) -> impl Iterator<Item = &Layer> {
-    let layers = store.layers_with(buffer, KINDS);
-    layers.take_while(move |_layer| !has_conflict(store, buffer))
+    let mut layers = store.layers_with(buffer, KINDS).peekable();
+    let are_shown = layers.peek().is_some() && !has_conflict(store, buffer);
+    are_shown.then_some(layers).into_iter().flatten()
 }
 
 /// Returns how many of them have a severity.

@@ -236,11 +236,12 @@ impl<'a> Margins<'a> {
         fold_mark: Option<char>,
         mut signs: Vec<Styled<'_>>,
     ) {
-        // The last cell parts the gutter from the text, unless it is the only one.
+        // The last cell separates the gutter from the text, unless it is the only one.
         let width = self.gutter.width.saturating_sub(1).max(1);
         let cells = Rect::row(self.gutter.x, y, width.min(self.gutter.width));
         let room = usize::from(cells.width);
-        let fold_mark = fold_mark.filter(|_mark| room > usize::from(!signs.is_empty()));
+        let has_room_for_mark = room > usize::from(!signs.is_empty());
+        let fold_mark = if has_room_for_mark { fold_mark } else { None };
 
         signs.order_by_key(|sign| Reverse(sign.priority()));
         signs.truncate(room - usize::from(fold_mark.is_some()));
