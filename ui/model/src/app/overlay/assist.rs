@@ -2,7 +2,6 @@
 //!
 //! Menus and popups appear at unpredictable times, so a key that edits or moves means the same with
 //! and without them, until the user selects a row. The exception is Tab, which accepts the first.
-//! Enter accepts only from a menu that has been drawn: typed ahead of that, it is a line break.
 
 mod insert;
 pub(crate) mod library;
@@ -148,7 +147,6 @@ impl Assist {
             _ if !menu.is_active() => return false,
             (Some(_), _) | (_, Some(Input::Edit(Edit::Move(Motion::Up)))) => menu.move_by(ws, -1),
             (_, Some(Input::Edit(Edit::Move(Motion::Down)))) => menu.move_by(ws, 1),
-            (_, Some(Input::Edit(Edit::Newline))) if !menu.takes_enter(ws) => return false,
             (_, Some(Input::Edit(Edit::Newline | Edit::Tab))) => self.accept_row(ws, editor),
             _ => return false,
         }
@@ -163,8 +161,7 @@ impl Assist {
             Input::Edit(Edit::Tab) => {
                 is_active || self.stops.is_some() || menu.is_some() && self.is_tab_free(ws)
             }
-            Input::Edit(Edit::Newline) => menu.is_some_and(|menu| menu.takes_enter(ws)),
-            Input::Edit(Edit::Move(Motion::Up | Motion::Down)) => is_active,
+            Input::Edit(Edit::Newline | Edit::Move(Motion::Up | Motion::Down)) => is_active,
             _ => false,
         }
     }

@@ -198,7 +198,7 @@ fn a_macro_repeats_the_choice_in_a_picker_and_stops_at_a_prompt() {
 fn after_a_search_the_meaning_of_ctrl_n_waits_for_the_tool() {
     for (items, expected) in [
         (vec![], "fu a \n|"),
-        (vec![snippet("function")], "fu\n| a b"),
+        (vec![snippet("function")], "function| a b"),
     ] {
         let mut rig = Rig::new("|b a b");
         rig.world.keys("Ctrl-F b Esc f u Ctrl-N Enter");
@@ -237,24 +237,20 @@ fn tab_accepts_the_first_row_of_an_unrequested_menu_except_in_acme() {
 }
 
 #[test]
-fn enter_accepts_only_a_row_that_is_drawn_as_selected() {
-    for (seen, typed_ahead, expected) in [
-        ("f u", "Enter", "fun fu\n|"),
-        ("f u Ctrl-Space", "Enter", "fun fun|"),
-        ("f u", "Ctrl-Space Enter", "fun fu\n|"),
-        ("f u n Backspace Ctrl-N", "Ctrl-N Enter", "fun fun|"),
+fn enter_accepts_exactly_when_a_row_is_shown_as_selected() {
+    for (keys, is_selected) in [
+        ("f u", false),
+        ("f u Ctrl-Space", true),
+        ("f u Ctrl-N", true),
+        ("f u Ctrl-N Esc", false),
     ] {
         let mut rig = Rig::new("fun |");
-        rig.world.keys(seen);
+        rig.world.keys(keys);
         rig.world.pass(1000);
-        assert_eq!(rig.shows("Enter accepts"), expected == "fun fun|", "{seen}");
+        assert_eq!(rig.shows("Enter accepts"), is_selected, "{keys}");
 
-        // No frame is painted between these.
-        let now = rig.world.now;
-        for name in typed_ahead.split(' ') {
-            rig.world.uis[0].app.update(now, Event::Input(key(name)));
-        }
-        assert_eq!(rig.act(""), expected, "{seen}, {typed_ahead}");
+        let expected = if is_selected { "fun fun|" } else { "fun fu\n|" };
+        assert_eq!(rig.act("key Enter"), expected, "{keys}");
     }
 }
 

@@ -6,7 +6,6 @@
 
 pub(super) mod shown;
 
-use std::cell::Cell;
 use std::cmp::Reverse;
 use std::rc::Rc;
 
@@ -188,8 +187,6 @@ pub(super) struct Menu {
     /// Indices of the matching candidates, best first.
     rows: Vec<usize>,
     focus: Focus,
-    /// Whether the user has been shown the rows since there last were none.
-    is_drawn: Cell<bool>,
 }
 
 impl Menu {
@@ -218,7 +215,6 @@ impl Menu {
             } else {
                 Focus::Best
             },
-            is_drawn: Cell::new(false),
         };
         menu.ask(ws, trigger);
         menu.rank(ws);
@@ -436,7 +432,6 @@ impl Menu {
         }
         ranks.sort_unstable();
         self.rows = ranks.into_iter().map(|(.., index)| index).collect();
-        *self.is_drawn.get_mut() &= !self.rows.is_empty();
         let least = if self.is_active() {
             1
         } else {
@@ -475,12 +470,6 @@ impl Menu {
 
     pub(super) fn is_active(&self) -> bool {
         self.focus != Focus::Passive
-    }
-
-    /// Returns whether Enter accepts a row, which it does if the user can see that one is selected.
-    /// In Vim, Ctrl-N has inserted the word already, so its users do not wait for the menu.
-    pub(super) fn takes_enter(&self, ws: &Workspace) -> bool {
-        self.is_active() && (self.is_drawn.get() || ws.has_vim_keys())
     }
 
     /// Returns whether the user just asked for completions, and there turned out to be none.

@@ -35,9 +35,7 @@ pub(in crate::app::overlay::assist) fn paint(
     let shown = (first..menu.rows.len()).take(height);
     let rows = Vec::from_iter(shown.map(|index| row(menu, &query, index)));
     let footer = footer(menu, is_tab_free);
-    let area = space.menu(grid, &origin(menu, ws), &footer, &typed, &rows);
-    menu.is_drawn.set(area.height > 0);
-    area
+    space.menu(grid, &origin(menu, ws), &footer, &typed, &rows)
 }
 
 pub(in crate::app::overlay::assist) fn paint_documentation(
@@ -87,7 +85,6 @@ pub(in crate::app::overlay::assist) fn describe(
         ..Dialog::default()
     };
     add_dialog(sheet, "completion", dialog);
-    menu.is_drawn.set(true);
 }
 
 fn row<'a>(menu: &'a Menu, query: &Query, index: usize) -> Row<'a> {
