@@ -118,6 +118,8 @@ impl Raw {
             let len = match self.stream.read(&mut self.room) {
                 Ok(len) => len,
                 Err(error) if error.kind() == std::io::ErrorKind::ConnectionReset => 0,
+                // The kernel never restarts a read from a socket that has a timeout.
+                Err(error) if error.kind() == std::io::ErrorKind::Interrupted => continue,
                 Err(error) => return Err(error),
             };
             match &mut self.frames {
