@@ -36,7 +36,7 @@ use crate::app::editor::folding;
 use crate::app::events::Effect;
 use crate::app::failure::{Result, miss};
 use crate::app::intent::{Intent, built_in, on_selection};
-use crate::app::overlay::dialog::file_picker;
+use crate::app::overlay::dialog::file_choice::file_picker;
 use crate::app::overlay::popup::KeyList;
 use crate::app::overlay::search::Switch;
 use crate::app::router::{Function, Router};

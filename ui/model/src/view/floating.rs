@@ -7,6 +7,7 @@ pub(crate) mod field;
 pub(crate) mod keys;
 pub(crate) mod message;
 pub(crate) mod question;
+mod rows;
 pub(crate) mod secret;
 mod shortening;
 pub(crate) mod start;
@@ -15,7 +16,6 @@ use apex_replica::protocol::highlight::StyledSpan;
 use unicode_segmentation::UnicodeSegmentation as _;
 use unicode_width::UnicodeWidthStr as _;
 
-use self::shortening::write_shortened;
 use super::grid::{Content, Grid, Looks};
 use crate::layout::Rect;
 use crate::layout::wrap::spelled;
@@ -24,8 +24,6 @@ use crate::theme::Role;
 const TAB: &str = "    ";
 /// The blank cells between columns.
 const GAP: u16 = 2;
-/// The widest detail for which a label is cut.
-const SHORT_DETAIL_WIDTH_MAX: u16 = 16;
 
 /// A row of a list.
 #[derive(Debug)]
@@ -242,31 +240,5 @@ fn row_role(grid: &Grid, is_selected: bool) -> Role {
         grid.looks.over(plain, "ui.popup.selected")
     } else {
         plain
-    }
-}
-
-/// Returns the widths of the widest label and of the widest detail.
-fn column_widths(rows: &[Row<'_>]) -> (u16, u16) {
-    let labels = rows.iter().map(|row| width_of(row.label)).max();
-    let details = rows.iter().map(|row| width_of(row.detail)).max();
-    (labels.unwrap_or(0), details.unwrap_or(0))
-}
-
-/// Paints rows with their details in a second column. Long labels are cut to keep short details,
-/// such as the kinds of completions, in line. They push long details to the right instead.
-fn list(grid: &mut Grid, area: Rect, rows: &[Row<'_>]) {
-    let (labels, details) = column_widths(rows);
-    let beside = area.width.saturating_sub(details.saturating_add(GAP));
-    let column = labels.min(beside.max(area.width / 2));
-    let is_short = (1..=SHORT_DETAIL_WIDTH_MAX).contains(&details) && beside >= area.width / 2;
-    let width = if is_short { column } else { area.width };
-    for (y, row) in (0..area.height).zip(rows) {
-        let (role, area) = (row_role(grid, row.is_selected), line(area, y));
-        grid.fill(area, role);
-        let label = Rect { width, ..area };
-        let rest = write_shortened(grid, label, row.label, role, &row.matches);
-        let dim = grid.looks.over(role, "ui.popup.dim");
-        let detail = area.indented(column.max(rest.x - area.x) + GAP);
-        write_shortened(grid, detail, row.detail, dim, &[]);
     }
 }

@@ -5,7 +5,7 @@
 
 mod argument;
 mod buttons;
-mod file_choice;
+pub(crate) mod file_choice;
 mod list;
 mod page;
 mod palette;
@@ -29,7 +29,6 @@ use apex_replica::protocol::request::TypedDaemonRequest;
 use apex_replica::replica::viewer::READ_ONLY;
 use apex_replica::replica::windows::tags;
 
-pub(crate) use self::file_choice::file_picker;
 use self::palette::Palette;
 use self::picker::{Picker, Step, Unlisted};
 use self::setting_list::Listed;

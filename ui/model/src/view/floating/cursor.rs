@@ -4,7 +4,8 @@ use apex_replica::protocol::highlight::StyledSpan;
 use apex_replica::text::Span;
 use unicode_segmentation::UnicodeSegmentation as _;
 
-use super::{Row, Styles, cells, column_widths, frame, line, list, sign, width_of, write_styled};
+use super::rows::{column_widths, list};
+use super::{Row, Styles, cells, frame, line, sign, width_of, write_styled};
 use crate::layout::{Rect, Size};
 use crate::view::grid::Grid;
 

@@ -6,9 +6,10 @@ use apex_replica::protocol::highlight::StyledSpan;
 use apex_replica::protocol::overlay::Location;
 
 use super::field::FieldView;
+use super::rows::list;
 use super::shortening::end_of_path;
 use super::{
-    Row, Styles, cells, frame, inside, line, list, row_role, sign, width_of, write, write_styled,
+    Row, Styles, cells, frame, inside, line, row_role, sign, width_of, write, write_styled,
 };
 use crate::layout::{Rect, Size};
 use crate::view::grid::Grid;
