@@ -7,7 +7,7 @@ use apex_replica::model::records::TOOL_CARD;
 use apex_replica::protocol::channel::ToolQuestion;
 
 use super::question::{Question, Source};
-use super::trust::{Topic, TrustRequest};
+use super::trust::{Need, Topic, TrustRequest};
 use crate::app::tools::{self, questions};
 use crate::app::workspace::Workspace;
 use crate::view::file_row::shortened;
@@ -87,16 +87,25 @@ impl Waiting {
         Some(Question::of_request(ws, tool, &request))
     }
 
-    /// Returns a request for trust that the user has yet to be shown.
+    /// Returns a request for trust to show unasked.
+    ///
+    /// That happens only once. On the first screen, the key that opens a file would dismiss the
+    /// question just before the file needs it.
     pub(super) fn next_unseen(&self, ws: &Workspace) -> Option<TrustRequest> {
-        let mut all = TrustRequest::all(ws);
-        all.find(|request| !self.shown_topics.contains(&request.topic()) && request.is_relevant(ws))
+        let first_screen = ws.geometry.panes.first_screen();
+        let is_on_first_screen = first_screen.is_some() && ws.focused_window() == first_screen;
+
+        TrustRequest::all(ws).find(|request| {
+            let is_early = is_on_first_screen && matches!(request.need, Need::Code(_));
+            !is_early && !self.shown_topics.contains(&request.topic()) && request.is_relevant(ws)
+        })
     }
 
     /// Returns the first request for trust, and lets the others be shown again after it.
     pub(super) fn first_trust(&mut self, ws: &Workspace) -> Option<Question> {
         self.shown_topics.clear();
-        self.next_unseen(ws).map(Question::of_trust)
+        let first = TrustRequest::all(ws).find(|request| request.is_relevant(ws));
+        first.map(Question::of_trust)
     }
 
     /// Returns whether a question has been answered elsewhere, or withdrawn.

@@ -2,7 +2,7 @@
 
 use apex_replica::model::keymap::{Binding, Keymap, Scope};
 use apex_replica::model::panel::Side;
-use apex_replica::model::records::TOOL_KEYMAP;
+use apex_replica::model::records::{PathDigest, Question, TOOL_KEYMAP, TRUST_QUESTION};
 use apex_replica::protocol::comparison::Content;
 use apex_replica::protocol::exec::{Packet, Report};
 
@@ -246,4 +246,22 @@ fn the_tree_goes_with_the_first_screen_unless_the_user_has_been_in_it() {
         assert!(world.screen_has("A.RS"));
         assert_eq!(world.text_of("+tree").is_some(), is_entered);
     }
+}
+
+#[test]
+fn the_question_about_trust_waits_for_the_first_file() {
+    let mut world = first_screen(100, 30);
+    let (key, value) = TRUST_QUESTION
+        .at((PathDigest::of("/t"), "tree"))
+        .entry(Question {
+            root: "/t",
+            reason: "tree wants to run git",
+        });
+    world.set(&key, &value);
+    world.pass(2000);
+    assert!(!world.screen_has("Do you trust"));
+
+    world.keys("Down Enter");
+    world.pass(2000);
+    assert!(world.screen_has("A.RS") && world.screen_has("Do you trust"));
 }
