@@ -231,7 +231,7 @@ impl Listing {
             let Some(entry) = Entry::parse(record, entries.len()) else {
                 continue;
             };
-            // A row pads the summary, and has spaces between its parts.
+            // A row has spaces between its parts.
             len += entry.summary.len() + entry.names.len() + 16;
             if len > TEXT_LEN_MAX || entries.len() == count {
                 let can_grow = len <= TEXT_LEN_MAX && count < COUNT_MAX;
@@ -285,14 +285,17 @@ impl Entry {
 
     fn row(&self) -> TableRow {
         let (detail, subject) = self.summary.split_once('\t').unwrap_or((&self.summary, ""));
+        let (hash, when_and_who) = detail.split_once(' ').unwrap_or((detail, ""));
         let names = match self.names.as_str() {
             "" => String::new(),
             names => format!("({names:.60}) "),
         };
 
-        TableRow::from(Row::new(self.id(), 0).text(format!("{detail:.30}"), "ui.virtual"))
+        // A narrow panel cuts the end of a row, so the subject comes early.
+        TableRow::from(Row::new(self.id(), 0).text(hash, "ui.virtual"))
             .column(names, "keyword")
             .text(format!("{subject:.120}"), "")
+            .text(format!("  {when_and_who:.30}"), "ui.virtual")
     }
 }
 
