@@ -1082,8 +1082,8 @@ declare module "apex:tool/drawing@1.6.0" {
      */
     ui: AttachmentId;
     /**
-     * The priority of these signs. A line shows the sign with the highest. Git's marks have -10,
-     * the signs of `decorations.set` 0, and diagnostics 10 (hint), 20, 30 and 40 (error).
+     * The priority of these signs. If a line has no room for all, it shows the highest. Git's
+     * marks have -10, those of `decorations.set` 0, and diagnostics 10 (hint) to 40 (error).
      */
     priority: number;
   }

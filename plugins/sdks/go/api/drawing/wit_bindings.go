@@ -28,8 +28,8 @@ type Options struct {
 	// The only UI that shows the layer, such as `executed.asked-by`, or 0 for all. A layer that
 	// was last set with another value is removed first, so use a name for each UI.
 	Ui uint64
-	// The priority of these signs. A line shows the sign with the highest. Git's marks have -10,
-	// the signs of `decorations.set` 0, and diagnostics 10 (hint), 20, 30 and 40 (error).
+	// The priority of these signs. If a line has no room for all, it shows the highest. Git's
+	// marks have -10, those of `decorations.set` 0, and diagnostics 10 (hint) to 40 (error).
 	Priority int32
 }
 

@@ -27,7 +27,8 @@ pub(crate) fn toggle(ws: &mut Workspace) -> Result {
     let settings = ws
         .buffer(view)
         .map(|it| BufferSettings::new(ws.state(), it));
-    let (is_acme, is_code) = (ws.session.is_acme(), settings.as_ref().is_some_and(is_code));
+    let is_acme = ws.session.is_acme();
+    let is_code = settings.as_ref().is_some_and(is_code);
     let value = match wrap(ws, view) {
         Wrap::Off if is_acme => "characters",
         Wrap::Off if is_code => "words",
