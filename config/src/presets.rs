@@ -32,8 +32,9 @@ pub const ROLE_KEYS: &[(&str, &str)] = &[
 ];
 
 /// The keys that only the standard preset has, mostly VS Code's, and their commands.
-pub const STANDARD_KEYS: [(&str, &str); 13] = [
+pub const STANDARD_KEYS: [(&str, &str); 14] = [
     ("F2", "Rename"),
+    ("F5", "Debug"),
     ("F9", "Break"),
     ("Ctrl-F5", "Debug"),
     ("Ctrl-F6", "DebugTest"),

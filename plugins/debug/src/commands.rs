@@ -2,7 +2,9 @@
 
 use std::cell::RefCell;
 
-use apex_sdk::{BufferInfo, Call, Error, Result, ask, files, panels, positions, project, session};
+use apex_sdk::{
+    BufferInfo, Call, Error, Result, ask, desk, files, panels, positions, project, session,
+};
 
 use crate::assignment::Assignee;
 use crate::console::INPUT;
@@ -56,11 +58,22 @@ pub enum Finish {
 pub async fn run(debugger: &RefCell<Debugger>, call: &Call) -> Result<Finish> {
     match call.name() {
         "Debug" | "DebugTest" | "DebugRestart" => start(debugger, call).await,
+        "Continue" if starts_again(debugger, call) => start(debugger, call).await,
         "BreakIf" | "BreakLog" => edit_breakpoint(debugger, call).await,
         "DebugSet" => change_variable(debugger, call).await,
         "DebugWatch" => add_watch(debugger, call).await,
         _ => run_at_once(&mut debugger.borrow_mut(), call),
     }
+}
+
+/// F5 is bound to `Continue` until the debugger closes. Once the program has ended, it does what it
+/// does without a debugger, which with the acme preset is not to start one.
+fn starts_again(debugger: &RefCell<Debugger>, call: &Call) -> bool {
+    let is_acme = || desk::setting("preset").as_deref() == Some("acme");
+    debugger.borrow().is_idle()
+        && call.is_interactive()
+        && call.arguments().is_empty()
+        && !is_acme()
 }
 
 fn run_at_once(debugger: &mut Debugger, call: &Call) -> Result<Finish> {

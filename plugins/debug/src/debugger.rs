@@ -75,6 +75,11 @@ impl Debugger {
         self.next.is_some() || self.planning.is_running()
     }
 
+    /// Returns whether it is open without a program.
+    pub fn is_idle(&self) -> bool {
+        self.windows.is_some() && self.run.is_none() && !self.is_preparing()
+    }
+
     /// Returns the state, and the keys that are of use in it.
     pub fn status(&self) -> (String, &'static str) {
         let steps = "F5 continue  F10 step  Ctrl-K u more";

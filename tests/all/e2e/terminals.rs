@@ -16,9 +16,9 @@ use rustix::process::{Pid, Signal, test_kill_process};
 
 use super::{TO_END, text};
 
-/// Alt-O, F5, Alt-D, Shift-F4 as a terminal sends them.
+/// Alt-O, Alt-E, Alt-D, Shift-F4 as a terminal sends them.
 const TO_TOP: &str = "\x1bo";
-const EXECUTE: &str = "\x1b[15~";
+const EXECUTE: &str = "\x1be";
 const DEL: &str = "\x1bd";
 const TO_TAG: &str = "\x1b[1;2S";
 

@@ -26,23 +26,23 @@ fn plus_goes_to_a_position_without_selecting_text() {
 
 #[test]
 fn only_selected_text_of_a_file_in_a_trusted_project_starts_a_program_unasked() {
-    const F5: &str = "\x1b[15~";
+    const EXECUTE: &str = "\x1be";
     let home = Home::new();
     write(&home, "p/Makefile", "");
     write(&home, "p/src/f", "uname\n");
     let mut ui = terminal(&home, "exec apex p/src/f");
     ui.wait_for("uname");
-    ui.keys(F5);
+    ui.keys(EXECUTE);
     ui.wait_for("It can start a program in an untrusted project.");
     home.ok(&["trust", "p"]);
     ui.keys("\x1b");
     ui.wait_gone("Run this text");
-    ui.keys(F5);
+    ui.keys(EXECUTE);
     ui.wait_for("It can start a program.");
     assert!(!ui.text().contains("untrusted project"));
     ui.keys("\x1b");
     ui.wait_gone("Run this text");
-    ui.keys(&["\x1b[1;2F", F5].concat());
+    ui.keys(&["\x1b[1;2F", EXECUTE].concat());
     ui.wait_for("Linux");
 }
 

@@ -31,8 +31,10 @@ fn conditions_messages_watches_and_exceptions_with_vim_keys() {
     project.see("ZeroDivisionError: division by zero");
     project.keys(&[ESCAPE, CONTINUE]);
     project.read("+Debug", "[exited with code 0]");
-    project.keys(&[CONTINUE]);
+    project.keys(&[OVER]);
     project.see("no program is running");
+    project.keys(&[CONTINUE]);
+    project.see_stop("b = n");
     assert_eq!(project.read("a.py", ""), text);
 }
 

@@ -109,8 +109,9 @@ const TABLE: &[(&str, &[Row])] = &[
             Edit::Escape)
             .reserved()
             .label("Cancel or deselect", ""),
-        call("execute", "F5, Alt-Enter, Alt-E", "execute the selection or word (B2)",
+        call("execute", "Alt-Enter, Alt-E", "execute the selection or word (B2)",
             |ui, ws| ui.execute(ws, None))
+            .in_acme("F5, Alt-Enter, Alt-E")
             .label("Run text as command", "").menu("E ! | x", "Repeat and run"),
         ask("look", "F6, Alt-L", "open or search for the selection or word (B3)",
             |_, ws| on_selection(ws, |view, at| Invocation::Look { view, at }))

@@ -139,11 +139,11 @@ fn unsaved_text_is_discarded_only_after_a_yes() {
         let (mut world, _) = editing(word);
         world.act(
             0,
-            "key F5\nkey F5\nkey Alt-Shift-Y\nwait 1000\nkey Alt-Shift-N",
+            "key Alt-E\nkey Alt-E\nkey Alt-Shift-Y\nwait 1000\nkey Alt-Shift-N",
         );
         assert_eq!(world.text_of(FILE).unwrap(), word);
         assert!(!world.asks());
-        world.act(0, "key F5");
+        world.act(0, "key Alt-E");
         world.agree();
         assert!(world.screen_has("○ Save and close"));
         world.choose(2);
@@ -158,7 +158,7 @@ fn a_word_that_is_only_clicked_neither_saves_nor_edits() {
     assert!(world.asks() && world.disk.is_empty());
 
     let (mut world, view) = editing("|Undo");
-    world.act(0, "key End\ntype  x\nkey Ctrl-S\nkey Home\nkey F5");
+    world.act(0, "key End\ntype  x\nkey Ctrl-S\nkey Home\nkey Alt-E");
     assert!(world.asks());
     assert_eq!(world.text_in(view), "Undo x");
 }
@@ -166,7 +166,7 @@ fn a_word_that_is_only_clicked_neither_saves_nor_edits() {
 #[test]
 fn a_saved_file_closes_without_a_question() {
     let (mut world, _) = editing("Delete");
-    world.act(0, "key Ctrl-S\nkey F5");
+    world.act(0, "key Ctrl-S\nkey Alt-E");
     assert_eq!(world.text_of(FILE), None);
 }
 
@@ -174,7 +174,7 @@ fn a_saved_file_closes_without_a_question() {
 fn a_yes_does_not_cover_what_another_ui_has_typed_since() {
     let (mut world, _) = editing("Delete\n");
     world.join(80, 24, Takeover::Transfer);
-    world.act(0, "key F5");
+    world.act(0, "key Alt-E");
     world.act(1, "key Ctrl-End\ntype theirs");
     world.agree();
     world.pass(1000);
@@ -184,17 +184,17 @@ fn a_yes_does_not_cover_what_another_ui_has_typed_since() {
 #[test]
 fn the_question_shows_the_command_exactly() {
     let (mut world, _) = editing("«rm -r /t/build»");
-    world.act(0, "key F5");
+    world.act(0, "key Alt-E");
     assert!(world.screen_has("│   rm -r /t/build  "));
 }
 
 #[test]
 fn a_yes_runs_a_program_once() {
     let (mut world, _) = editing("make(map)");
-    world.act(0, "key F5");
+    world.act(0, "key Alt-E");
     assert_eq!(world.ran, []);
     world.agree();
-    world.act(0, "key F5");
+    world.act(0, "key Alt-E");
     assert!(world.asks());
     assert_eq!(world.ran, [("/t/".into(), "make".into())]);
 }
@@ -203,9 +203,9 @@ fn a_yes_runs_a_program_once() {
 fn a_tools_command_asks_only_while_there_is_unsaved_text() {
     let (mut world, view) = editing("RevertHunk");
     world.set("command.RevertHunk", "ui1: reverts");
-    world.act(0, "key F5");
+    world.act(0, "key Alt-E");
     assert!(world.asks() && world.given_to_tools().is_empty());
-    world.act(0, "key Esc\nkey Ctrl-S\nkey F5");
+    world.act(0, "key Esc\nkey Ctrl-S\nkey Alt-E");
     assert_eq!(world.given_to_tools(), [("RevertHunk", view, 0)]);
 }
 
@@ -221,7 +221,7 @@ fn the_daemon_says_whether_the_project_is_trusted_and_keys_wait_for_that() {
         let (mut world, view) = editing(source);
         let word = source.trim_matches(['«', '»']);
         world.uis[0].app.router.commands.has_workers = true;
-        world.act(0, "key F5\nkey Home\ntype x");
+        world.act(0, "key Alt-E\nkey Home\ntype x");
         assert_eq!(world.text_in(view), word);
         let wanted = Request::Daemon(DaemonRequest::RequireTrust("/t/".into()));
         let sent = world.uis[0].requests.iter().find(|(_, it)| *it == wanted);

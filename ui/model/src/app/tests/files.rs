@@ -27,7 +27,7 @@ fn a_file_that_changed_on_disk_is_put_by_force_only() {
         words.contains("changed on disk") && words.contains("Put!"),
         "{words}"
     );
-    world.act(0, "key F4\nkey End\ntype  Put!\nkey F5");
+    world.act(0, "key F4\nkey End\ntype  Put!\nkey Alt-E");
     assert_eq!(world.disk["/t/f"], "mine");
 }
 
@@ -178,7 +178,7 @@ fn a_name_in_the_tag_renames_when_the_keyboard_leaves_it() {
 fn unknown_words_run_outside() {
     let mut world = World::new(80, 24);
     world.open("/t/f", "make -k|");
-    world.act(0, "key Alt-A\nkey F5");
+    world.act(0, "key Alt-A\nkey Alt-E");
     world.agree();
     assert_eq!(world.ran, [("/t/".into(), "make -k".into())]);
     assert!(world.text_of("/t/+Errors").is_none());
@@ -342,7 +342,7 @@ fn a_put_includes_the_keys_typed_just_before_loading_finished() {
 #[test]
 fn a_command_about_a_file_that_is_read_is_about_no_other_when_it_was() {
     let (mut world, both) = reading("one\ntwo\n");
-    world.act(0, "key Alt-O\nkey End\ntype Del\nkey F5\nb1 f big");
+    world.act(0, "key Alt-O\nkey End\ntype Del\nkey Alt-E\nb1 f big");
     let windows = |world: &World| {
         let state = world.uis[0].app.ws.node().state();
         both.map(|window| state.window(window).is_some())
@@ -634,7 +634,7 @@ fn a_used_session_also_lists_the_working_directory() {
 fn f4_goes_where_commands_are_typed_and_f5_back() {
     let mut world = World::new(80, 24);
     let window = world.open("/t/f", "|");
-    world.act(0, "key F4\ntype  Put g\nkey Esc\nkey F5\ntype x");
+    world.act(0, "key F4\ntype  Put g\nkey Esc\nkey Alt-E\ntype x");
     assert!(world.disk.contains_key("/t/g"));
     assert!(
         world.tag(window).ends_with("| Look  Put g"),

@@ -294,7 +294,7 @@ fn what_is_typed_in_a_tag_is_kept_apart_from_what_the_editor_writes_there() {
     // The tag gets Put and Undo in front of it, in the midst of the word.
     world.act(
         0,
-        "key F5\ntype ab\nkey F4\nkey End\ntype  testx\nkey Backspace",
+        "key Alt-E\ntype ab\nkey F4\nkey End\ntype  testx\nkey Backspace",
     );
     let app = &world.uis[0].app;
     let mut left = spooled(&world);

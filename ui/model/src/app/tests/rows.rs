@@ -113,7 +113,7 @@ const CASES: &[(&str, &str, &str, &str)] = &[
     (
         "5 Cut",
         "a«b»c",
-        "key Alt-E\nkey F4\nkey End\ntype Cut\nkey F5",
+        "key Alt-E\nkey F4\nkey End\ntype Cut\nkey Alt-E",
         "a|c",
     ),
     (

@@ -23,7 +23,6 @@ use crate::app::workspace::Workspace;
 /// The most rows that each window takes when a question arrives.
 const GRANTS_ROWS_MAX: usize = 3;
 const TRUST_ROWS_MAX: usize = 8;
-const HEAD: &str = "Tools request permissions. F5 or a middle click answers:\n";
 /// The argument of `Grant` that leaves out optional permissions.
 const NEEDED: &str = "needed";
 
@@ -168,13 +167,14 @@ fn update_trust(ws: &mut Workspace) {
     let mut questions: Vec<_> = members.map(|(_, question)| question).collect();
     // Several tools may ask about one project. Their keys are adjacent.
     questions.dedup_by_key(|question| question.root);
+    let key = execute_key(ws);
     let files = FILES_QUESTION.members(ws.state().meta());
-    let files = files.map(|((_, tool), question)| files_prompt(tool, &question));
+    let files = files.map(|((_, tool), question)| files_prompt(tool, &question, key));
     let access = ACCESS_QUESTION.members(ws.state().meta());
-    let access = access.map(|((_, tool), access)| access_prompt(tool, &access));
+    let access = access.map(|((_, tool), access)| access_prompt(tool, &access, key));
     let text: String = questions
         .iter()
-        .map(prompt)
+        .map(|question| prompt(question, key))
         .chain(files)
         .chain(access)
         .collect();
@@ -216,7 +216,10 @@ fn questions(ws: &Workspace) -> String {
         .collect();
     match text.is_empty() {
         true => text,
-        false => HEAD.to_owned() + &text,
+        false => {
+            let key = execute_key(ws);
+            format!("Tools request permissions. {key} or a middle click answers:\n{text}")
+        }
     }
 }
 
@@ -240,36 +243,44 @@ fn question(tool: &str, request: &PermissionRequest) -> String {
     text
 }
 
-fn prompt(question: &Question<'_>) -> String {
+fn execute_key(ws: &Workspace) -> &'static str {
+    if ws.session.is_acme() {
+        "F5"
+    } else {
+        "Ctrl-K x"
+    }
+}
+
+fn prompt(question: &Question<'_>, key: &str) -> String {
     let reason = question.reason;
     let root = one_line(question.root);
     format!(
         "Do you trust this project?\n\
          {reason}, which can run the project's code as you.\n\
-         Press F5 on Trust or Distrust, or middle-click it:\n\
+         Press {key} on Trust or Distrust, or middle-click it:\n\
          Trust {root}\n\
          Distrust {root}\n\n"
     )
 }
 
-fn files_prompt(tool: &str, question: &FilesQuestion<'_>) -> String {
+fn files_prompt(tool: &str, question: &FilesQuestion<'_>, key: &str) -> String {
     let verb = question.verb();
     let answer = files_answer(tool, question.root);
     format!(
         "Allow {tool} to {verb} files in this project?\n\
          The answer is for this tool only, and does not trust the project's code.\n\
-         Press F5 on Trust or Distrust, or middle-click it:\n\
+         Press {key} on Trust or Distrust, or middle-click it:\n\
          Trust {answer}\n\
          Distrust {answer}\n\n"
     )
 }
 
-fn access_prompt(tool: &str, access: &Access) -> String {
+fn access_prompt(tool: &str, access: &Access, key: &str) -> String {
     let action = access.phrase();
     let answer = access.arguments(tool);
     format!(
         "Allow {tool} to {action}?\n\
-         Press F5 on Trust or Distrust, or middle-click it:\n\
+         Press {key} on Trust or Distrust, or middle-click it:\n\
          Trust {answer}\n\
          Distrust {answer}\n\n"
     )

@@ -210,7 +210,7 @@ fn in_a_tools_question() {
 
 #[test]
 fn in_the_question_before_running_text() {
-    check_after("F5", "Any-Esc");
+    check_after("Alt-E", "Any-Esc");
 }
 
 #[test]

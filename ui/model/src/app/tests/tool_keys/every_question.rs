@@ -19,7 +19,7 @@ const KINDS: [QuestionKind; 9] = [
         |rig| rig.world.input(0, Input::command("Del")),
         "Save and close",
     ),
-    (|rig| rig.world.keys("Ctrl-Home F5"), "Run"),
+    (|rig| rig.world.keys("Ctrl-Home Alt-E"), "Run"),
     (edit_binary_file, "Edit it"),
     (find_earlier_edits, "Reload from disk"),
     (offer_steps, "Proceed"),

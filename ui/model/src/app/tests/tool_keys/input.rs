@@ -299,19 +299,30 @@ fn a_debuggers_keys_apply_in_every_file_and_never_execute_text() {
     rig.bind(
         "all",
         Scope::Everywhere,
-        &["F5=Go", "F9=Go", "Shift-F9=Go", "F10=Go"],
+        &["F5=Go", "F7=Go", "F9=Go", "Shift-F9=Go", "F10=Go"],
     );
     for key in ["F9", "Shift-F9", "F10", "F5"] {
         rig.keys(key);
         rig.finish();
     }
-    rig.keys("F5");
+    rig.keys("F7");
     rig.pass_key();
     assert!(rig.message().contains("cannot execute"));
-    rig.keys("F5");
+    rig.keys("F7");
     rig.interrupt("hang");
-    assert_eq!(rig.keys("F5"), "|Del");
+    assert_eq!(rig.keys("F7"), "|Del");
     assert_eq!(rig.commands(), ["Go"; 7]);
+}
+
+#[test]
+fn f5_starts_debugging_and_executes_only_with_the_acme_preset() {
+    for (preset, command) in [("standard", "Debug"), ("acme", "Go")] {
+        let mut rig = Rig::new("G|o");
+        rig.set(COMMAND.at("Debug").set(("t", "debugs")));
+        rig.world.set("preset", preset);
+        rig.keys("F5");
+        assert_eq!(rig.commands(), [command]);
+    }
 }
 
 #[test]

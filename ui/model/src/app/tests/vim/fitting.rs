@@ -75,7 +75,7 @@ fn a_selection_that_a_jump_makes_is_only_a_cursor() {
 #[test]
 fn a_tag_takes_typing_and_esc_returns_to_the_text() {
     let (mut world, view) = with_file("/t/f", "|ab\n");
-    world.vim(0, "x<F4><End> Put<F5>");
+    world.vim(0, "x<F4><End> Put<C-k>x");
     assert_eq!(world.disk["/t/f"], "b\n");
     world.vim(0, "<F4><Esc>x");
     assert_eq!(world.text_in(view), "\n");
