@@ -345,6 +345,25 @@ fn an_added_folder_leads_to_its_project_until_it_is_forgotten() {
 }
 
 #[test]
+fn further_projects_on_the_command_line_become_folders_of_the_first() {
+    let user = User::new();
+    fs::create_dir_all(user.path("my api")).unwrap();
+    // The second time, the project has them already.
+    for _ in 0..2 {
+        let mut screen = user.screen("", &["shop", "blog", "my api"]);
+        screen.wait_for("includes blog/ and my api/; to undo that, use “Remove added folder”");
+        screen.wait_for("New here?");
+        screen.keys(EXIT);
+        assert_eq!(screen.end().0, 0);
+    }
+
+    // The project of a subfolder would be more than the user has named.
+    fs::create_dir_all(user.path("blog/docs")).unwrap();
+    fs::write(user.path("blog/docs/manual"), "").unwrap();
+    user.screen("", &["shop", "blog/docs"]).wait_for("manual");
+}
+
+#[test]
 fn the_first_format_of_added_folders_still_opens() {
     let home = Home::new();
     let export = concat!(env!("CARGO_MANIFEST_DIR"), "/data/folders-1.apex");

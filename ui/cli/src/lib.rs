@@ -182,7 +182,7 @@ struct Arguments {
     /// Continues the UI of an earlier release, which has written this file.
     #[arg(long = "continue", value_name = "FILE", hide = true)]
     handover: Option<PathBuf>,
-    /// Files and directories to open.
+    /// Files and directories to open. Further projects become folders of the first.
     #[arg(value_name = "FILE[:ADDR]")]
     files: Vec<OsString>,
     #[command(subcommand)]

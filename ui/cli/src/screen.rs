@@ -3,6 +3,7 @@
 mod handover;
 
 use apex_config::settings::KEYMAPS;
+use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::io::{self, IsTerminal};
 use std::path::Path;
@@ -237,6 +238,26 @@ fn project_path(
     (is_project && !options.waits).then(|| named.clone())
 }
 
+/// Returns [`Opening::further_roots`]. A folder inside a project is not one, because adding it
+/// would add more than the user has named.
+fn further_roots(files: &[FileArgument]) -> BTreeMap<String, String> {
+    let mut roots = BTreeMap::new();
+    let Some((first, others)) = files.split_first() else {
+        return roots;
+    };
+    if !path_of(&first.path).is_dir() {
+        return roots;
+    }
+
+    for file in others {
+        let real = project::resolve(&path_of(&file.path));
+        if real.is_dir() && project::root(&real) == Some(real.as_path()) {
+            roots.insert(file.path.clone(), format!("{}/", name_of(&real)));
+        }
+    }
+    roots
+}
+
 /// Connects, and gathers what the UI of one session starts with.
 async fn prepare(context: &Context, request: Request) -> Result<Start, CliError> {
     let (takeover, options, missing) = (request.takeover, request.options, request.missing());
@@ -278,6 +299,9 @@ async fn prepare(context: &Context, request: Request) -> Result<Start, CliError>
     opening.directory = Some(context.start_directory()?);
     opening.skips_listing = request.has_input;
     opening.project_path = project_path(context, &opening.files, options, &directory);
+    if !is_remote && !options.waits && !options.is_private {
+        opening.further_roots = further_roots(&opening.files);
+    }
     for orphan in &left {
         opening.inherit(&orphan.recording);
     }

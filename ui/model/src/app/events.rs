@@ -1,5 +1,6 @@
 //! The interface between the UI model and a front end.
 
+use std::collections::BTreeMap;
 use std::io;
 use std::rc::Rc;
 use std::sync::Arc;
@@ -221,6 +222,9 @@ pub struct Opening {
     pub skips_listing: bool,
     /// A path whose project is shown instead of the working directory's.
     pub project_path: Option<String>,
+    /// If the first of the files is a folder, the later ones that are the roots of projects, each
+    /// with its real path, which ends in a slash.
+    pub further_roots: BTreeMap<String, String>,
     /// Two absolute paths to compare.
     pub comparison: Option<[String; 2]>,
     /// Buffer names and text from the recovery files of earlier UIs.

@@ -21,8 +21,10 @@ use crate::app::input::gate::Gate;
 use crate::app::intent::Intent;
 use crate::app::part::{Part, Reply};
 use crate::app::target::Target;
+use crate::app::tools::questions::is_library;
 use crate::app::windows::{home, uncover};
 use crate::app::workspace::Workspace;
+use crate::app::workspace::geometry::catalog::last_component;
 use crate::app::workspace::kind::WindowKind;
 use crate::app::workspace::session::Asked;
 use crate::view::is_guide;
@@ -44,6 +46,8 @@ pub(crate) struct Startup {
     unwanted: Option<WindowId>,
     /// The files on the command line.
     paths: Vec<String>,
+    /// The roots on the command line that become folders of the project, and are not shown.
+    folders: Vec<String>,
     opened_count: usize,
     /// The file that gets the focus, if there are several. They can arrive in any order.
     focused_path: Option<String>,
@@ -92,8 +96,10 @@ impl Startup {
     /// Returns the listing that will become the first screen once start-up has finished.
     pub(crate) fn coming_first_screen(&self, ws: &Workspace) -> Option<WindowId> {
         let (window, name) = only_listing(ws)?;
-        let mut paths = self.paths.iter();
-        let has_other_file = paths.any(|path| path.trim_end_matches('/') != name);
+        let is_other_file = |path: &String| {
+            path.trim_end_matches('/') != name && !self.opening.further_roots.contains_key(path)
+        };
+        let has_other_file = self.paths.iter().any(is_other_file);
         (ws.has_panes() && !has_other_file).then_some(window)
     }
 
@@ -137,6 +143,9 @@ impl Startup {
         if let Some(path) = self.directory.take_if(|_| ws.leads_text(ViewId::Top)) {
             self.record_directory(ws, path);
         }
+        if self.awaits_project(ws) && !self.opening.further_roots.is_empty() {
+            return Vec::new();
+        }
         // The project may have panes to show instead of a listing.
         let can_choose = !self.awaits_project(ws) || !self.opening.files.is_empty();
         if let Some(path) = self.opening.directory.take_if(|_| can_choose) {
@@ -165,7 +174,7 @@ impl Startup {
             .layout()
             .and_then(|layout| layout.columns.last())
             .map(|column| Placement::Column(column.id));
-        let mut invocations = Vec::new();
+        let mut invocations = self.add_folders(ws);
 
         if let [first, .., last] = &self.opening.files[..] {
             let focused = if ws.has_vim_keys() { first } else { last };
@@ -194,6 +203,50 @@ impl Startup {
         }
 
         invocations
+    }
+
+    /// Takes the roots of other projects out of the files, and returns the commands that add them
+    /// to this one. Without a top row, a search covers only its window's project, so they stay.
+    fn add_folders(&mut self, ws: &Workspace) -> Vec<Invocation> {
+        let roots = std::mem::take(&mut self.opening.further_roots);
+        let mut commands = Vec::new();
+        if !ws.geometry.options.has_status_row {
+            return commands;
+        }
+
+        for (path, root) in roots {
+            let is_added = ws.state().added_folders().contains(&root.as_str());
+            if !is_added && !is_library(ws, &root) {
+                continue;
+            }
+            self.opening.files.retain(|file| file.path != path);
+            self.paths.retain(|named| *named != path);
+            if self.folders.contains(&root) {
+                continue;
+            }
+
+            if !is_added {
+                self.opened_count += 1;
+                commands.push(Invocation::Command {
+                    view: ViewId::Top,
+                    text: format!("AddFolder {root}"),
+                });
+            }
+            self.folders.push(root);
+        }
+        commands
+    }
+
+    /// Says how to take the folders out, because they stay in the project when apex starts again.
+    fn announce_folders(&self, ws: &mut Workspace) {
+        if self.folders.is_empty() || self.error.is_some() || ws.message.is_alarm {
+            return;
+        }
+        let names = Vec::from_iter(self.folders.iter().map(|root| last_component(root)));
+        ws.info(format!(
+            "the project includes {}; to undo that, use `ForgetFolder`",
+            names.join(" and ")
+        ));
     }
 
     /// Stores the working directory, and asks the daemon for its project.
@@ -338,6 +391,7 @@ impl Startup {
         self.is_finished = !is_working && (is_ready || self.deadline <= Some(ws.now));
         if self.is_finished && is_leading && self.directory.is_none() {
             self.settle_in(ws);
+            self.announce_folders(ws);
         }
         if let Some(path) = self.focused_path.take_if(|_| self.is_finished)
             && let Some(buffer) = ws.state().buffer_named(&path)
