@@ -705,10 +705,7 @@ impl Router {
                 self.complete_line(ws, &line, ws.directory(ws.command_view()))?;
             }
             Intent::CompleteEx(line) => self.complete_line(ws, &line, ws.start_directory())?,
-            Intent::Suggest { typed, candidates } => {
-                self.overlays
-                    .suggest(&typed, &candidates, ws.geometry.size.width);
-            }
+            Intent::Suggest { typed, candidates } => self.overlays.suggest(ws, &typed, &candidates),
         }
         Ok(())
     }

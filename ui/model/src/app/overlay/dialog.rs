@@ -5,6 +5,7 @@
 
 mod argument;
 mod buttons;
+mod completion;
 pub(crate) mod file_choice;
 mod list;
 mod page;
@@ -269,9 +270,13 @@ impl Dialogs {
     }
 
     /// Takes the names that Tab has found for a path.
-    pub(super) fn complete_path(&mut self, typed: &str, candidates: &[String]) {
-        if let Some(dialog) = self.open.as_mut().filter(|dialog| dialog.picker.completes) {
-            argument::complete_path(&mut dialog.picker, typed, candidates);
+    pub(super) fn complete_path(&mut self, ws: &Workspace, typed: &str, candidates: &[String]) {
+        if let Some(dialog) = self
+            .open
+            .as_mut()
+            .filter(|dialog| dialog.picker.completes())
+        {
+            completion::apply(&mut dialog.picker, typed, candidates, ws.now);
         }
     }
 
@@ -644,6 +649,7 @@ impl Dialogs {
     pub(crate) fn on_update(
         &mut self,
         ws: &mut Workspace,
+        bindings: &Bindings,
         tool: AttachmentId,
         update: Update,
         has_type_ahead: bool,
@@ -666,6 +672,8 @@ impl Dialogs {
         picker.is_prompt = is_prompt;
         if is_prompt {
             stem::select(ws, &mut picker.field);
+        } else if placeholder.as_ref().is_some_and(Dialog::expects_files) {
+            file_choice::lead_outside(ws, bindings, &mut picker);
         }
         let dialog = self.replace(ws, picker, Owner::Tool { tool, id });
         if let Some(prompt) = placeholder.and_then(|placeholder| placeholder.borrower) {
@@ -765,9 +773,12 @@ impl Overlay for Dialogs {
 
     fn handle(&mut self, cx: &mut Context<'_>, raw: &Input, bound: Option<&Input>) -> Response {
         if bound == Some(&Input::Edit(Edit::Tab))
-            && let Some(dialog) = self.open.as_ref().filter(|dialog| dialog.picker.completes)
+            && let Some(dialog) = self
+                .open
+                .as_ref()
+                .filter(|dialog| dialog.picker.completes())
         {
-            return Response::Keep(Some(argument::completion(&dialog.picker)));
+            return Response::Keep(Some(completion::request(&dialog.picker)));
         }
 
         if self.take_input(cx, raw, bound) {

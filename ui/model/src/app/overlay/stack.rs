@@ -157,12 +157,12 @@ impl Overlays {
         Ok(Outcome::Left(bound))
     }
 
-    pub(crate) fn suggest(&mut self, typed: &str, candidates: &[String], width: u16) {
+    pub(crate) fn suggest(&mut self, ws: &Workspace, typed: &str, candidates: &[String]) {
         if self.pushed.is_empty() {
-            return self.dialogs.complete_path(typed, candidates);
+            return self.dialogs.complete_path(ws, typed, candidates);
         }
         let top = self.pushed.last_mut();
-        let opened = top.and_then(|top| top.suggest(typed, candidates, width));
+        let opened = top.and_then(|top| top.suggest(typed, candidates, ws.geometry.size.width));
         self.pushed.extend(opened);
     }
 

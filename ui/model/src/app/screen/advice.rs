@@ -131,7 +131,8 @@ impl<'a> Advisor<'a> {
         rows.find(|row| row.is_offered && row.name() == name)
     }
 
-    fn label(&self, row: &Row) -> String {
+    /// Returns the label of a row in quotation marks, with its keys.
+    pub(crate) fn label(&self, row: &Row) -> String {
         let label = row.label().trim_end_matches('…');
         match self.bindings.key_for(self.ws, &row.input) {
             Some(keys) if !self.ws.geometry.is_browser => format!("“{label}” ({keys})"),

@@ -108,7 +108,8 @@ impl Calls<'_> {
         }
         hover.on_update(ws, tool, &update);
         if let Some(update) = assist.on_update(ws, tool, update) {
-            dialogs.on_update(ws, tool, update, !self.keys.gate.is_empty());
+            let has_type_ahead = !self.keys.gate.is_empty();
+            dialogs.on_update(ws, self.keys.bindings, tool, update, has_type_ahead);
             if dialogs.is_open() && !dialogs.is_waiting() {
                 self.running.move_on(true);
             }

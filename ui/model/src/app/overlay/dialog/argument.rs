@@ -10,8 +10,7 @@ use apex_replica::protocol::overlay::{self, Location};
 use apex_replica::text::name;
 
 use super::list::item;
-use super::picker::{Picker, Unlisted};
-use crate::app::editor::complete::common_prefix;
+use super::picker::{Completion, Picker, Unlisted};
 use crate::app::events::Effect;
 use crate::app::failure::{Result, miss};
 use crate::app::intent::Intent;
@@ -19,7 +18,6 @@ use crate::app::settings;
 use crate::app::table::{Answers, ArgumentPrompt, Purpose};
 use crate::app::tools;
 use crate::app::workspace::Workspace;
-use crate::app::workspace::geometry::catalog::last_component;
 use crate::input::Input;
 use crate::view::floating::dialog::Shape;
 
@@ -45,7 +43,9 @@ pub(super) fn picker(ws: &Workspace, prompt: &ArgumentPrompt) -> Picker {
         }
     };
 
-    picker.completes = matches!(prompt.answers, Answers::Path);
+    if matches!(prompt.answers, Answers::Path) {
+        picker.completion = Completion::Always;
+    }
     if !prompt.tool.is_empty() {
         picker.origin = tools::badge(ws, &prompt.tool);
     }
@@ -67,30 +67,6 @@ fn add_choices(picker: &mut Picker, choices: &[String], prompt: &ArgumentPrompt)
     }
     picker.add(0, items, true);
     picker.list.step();
-}
-
-/// Returns the request to complete a path, as the command line would after `New`.
-pub(super) fn completion(picker: &Picker) -> Intent {
-    Intent::Complete(match picker.field.before_cursor() {
-        "" => "New ".into(),
-        typed => format!("New {}", name::quote(typed)),
-    })
-}
-
-/// Extends the path as far as the candidates agree, and lists them if they do not.
-pub(super) fn complete_path(picker: &mut Picker, typed: &str, candidates: &[String]) {
-    if picker.field.before_cursor() != typed {
-        return;
-    }
-    let paths = Vec::from_iter(candidates.iter().map(String::as_str));
-    picker.field.replace(0..typed.len(), common_prefix(&paths));
-    picker.options.query = picker.field.text().into();
-
-    let mut choices = Vec::new();
-    if paths.len() > 1 {
-        choices.extend(paths.iter().map(|path| last_component(path)));
-    }
-    picker.set_status(choices.join(" "));
 }
 
 pub(super) fn conclude(
@@ -183,8 +159,9 @@ fn complete(ws: &Workspace, prompt: &ArgumentPrompt, line: &str, answer: &str) -
     let mut argument = answer.to_owned();
     if matches!(prompt.answers, Answers::Path) {
         argument = resolve(ws.state(), &ws.directory(ws.command_view()), answer);
-        // A built-in command splits its argument into names. A tool gets the rest of the line.
-        if is_built_in {
+        // The other built-in commands split their argument into names.
+        let takes_rest_of_line = !is_built_in || line == "AddFolder";
+        if !takes_rest_of_line {
             argument = name::quote(&argument).into();
         }
     }

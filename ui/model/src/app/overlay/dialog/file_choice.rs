@@ -1,7 +1,10 @@
-//! Asks for a command's file in the picker with which the user opens files.
+//! The picker with which the user opens files. It also asks for a command's file.
 
+use super::picker::{Completion, Picker};
 use super::{Dialog, Dialogs, Owner};
+use crate::app::bindings::Bindings;
 use crate::app::intent::Intent;
+use crate::app::screen::advice::Advisor;
 use crate::app::table::ArgumentPrompt;
 use crate::app::tools::ToolCommand;
 use crate::app::workspace::Workspace;
@@ -15,6 +18,23 @@ pub(crate) fn file_picker(ws: &Workspace) -> Option<Intent> {
     let command = ToolCommand::of_line(ws, view, FILES)?;
     let has_picker = command.is_offered(ws) && command.opens_dialog(ws) && !ws.session.is_acme();
     has_picker.then(|| Intent::command(view, FILES))
+}
+
+/// Gives that picker the ways to a file of another project.
+pub(super) fn lead_outside(ws: &Workspace, bindings: &Bindings, picker: &mut Picker) {
+    if ws.session.is_acme() {
+        return;
+    }
+    picker.completion = Completion::Outside;
+
+    let advisor = Advisor::new(ws, bindings);
+    let label = |action| Some(advisor.label(bindings.table(ws).named(action)?));
+    if let Some(adding) = label("add-folder")
+        && let Some(switching) = label("projects")
+    {
+        // The menu does not open from a picker.
+        picker.advice = format!("Esc, then {adding} or {switching}");
+    }
 }
 
 impl Dialogs {
@@ -31,9 +51,14 @@ impl Dialogs {
 }
 
 impl Dialog {
+    pub(super) fn expects_files(&self) -> bool {
+        matches!(&self.owner, Owner::Expected { command, .. } if command.name() == FILES)
+    }
+
     pub(super) fn lend_to(&mut self, prompt: Box<ArgumentPrompt>) {
         self.picker.options.title.clone_from(&prompt.title);
         self.picker.options.alternate.clear();
+        self.picker.advice.clear();
         self.borrower = Some(prompt);
     }
 }

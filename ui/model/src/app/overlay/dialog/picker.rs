@@ -42,13 +42,25 @@ pub(super) enum Unlisted {
     New(&'static str),
 }
 
+/// When Tab completes a path, instead of moving down.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) enum Completion {
+    #[default]
+    Never,
+    Always,
+    /// While the query is a path that leads out of the picker's directory.
+    Outside,
+}
+
 #[derive(Debug, Default)]
-#[expect(clippy::struct_excessive_bools, reason = "the facts are independent")]
 pub(super) struct Picker {
     /// Whether a tool has asked for text, rather than for a choice.
     pub(super) is_prompt: bool,
-    /// Whether Tab completes a path.
-    pub(super) completes: bool,
+    pub(super) completion: Completion,
+    /// The names among which the last Tab could not choose.
+    pub(super) candidates: String,
+    /// What to say if nothing matches, or empty.
+    pub(super) advice: String,
     pub(super) options: overlay::Picker,
     pub(super) list: List,
     pub(super) preview: Preview,
@@ -161,6 +173,17 @@ impl Picker {
                 false => format!("{title}: nothing matches ({why})"),
             },
             Status::Empty | Status::Text(_) => format!("{title}: nothing matches"),
+        }
+    }
+
+    pub(super) fn completes(&self) -> bool {
+        let typed = self.field.before_cursor();
+        match self.completion {
+            Completion::Never => false,
+            Completion::Always => true,
+            Completion::Outside => ["../", "~/", "/"]
+                .into_iter()
+                .any(|start| typed.starts_with(start)),
         }
     }
 
@@ -331,10 +354,13 @@ impl Picker {
 
     /// Says what it waits for, or why it has no items.
     fn note(&self) -> Option<String> {
+        let is_fruitless = matches!(self.lookup, Lookup::Done) && self.list.match_count() == 0;
         let status = match &self.status {
-            Status::Empty => String::new(),
-            Status::Text(text) => text.clone(),
             Status::Abandoned(why) => format!("{why}; Esc closes"),
+            _ if self.completes() => self.candidates.clone(),
+            Status::Text(text) => text.clone(),
+            Status::Empty if is_fruitless => self.advice.clone(),
+            Status::Empty => String::new(),
         };
         match self.cancel_key {
             Some(key) => Some(format!("{status}; {key} cancels")),
@@ -348,7 +374,7 @@ impl Picker {
     fn answers(&self) -> Vec<(&str, &str)> {
         let mut answers = vec![
             ("Enter", "accept"),
-            ("Tab", if self.completes { "complete" } else { "" }),
+            ("Tab", if self.completes() { "complete" } else { "" }),
             ("Ctrl-E", &self.options.alternate),
             ("Esc", "cancel"),
         ];

@@ -5,7 +5,7 @@ use apex_replica::ids::RequestId;
 use apex_replica::protocol::projects::{SessionQuery, SessionUsage};
 use apex_replica::protocol::request::DaemonRequest;
 
-use super::picker::{Picker, Unlisted};
+use super::picker::{Completion, Picker, Unlisted};
 use super::{Dialogs, Owner, options};
 use crate::app::intent::Intent;
 use crate::app::part::Reply;
@@ -29,6 +29,9 @@ impl Dialogs {
         let mut picker = Picker::new(options, Shape::List, ws.now);
         if !ws.session.is_watcher {
             picker.unlisted = Unlisted::Project;
+        }
+        if !ws.session.is_watcher && !ws.session.is_acme() {
+            picker.completion = Completion::Outside;
         }
         self.replace(ws, picker, Owner::Sessions(request, name.into()));
     }

@@ -35,6 +35,46 @@ impl Rig {
         });
         rig
     }
+
+    /// Opens the file picker of a project that is not the window's directory.
+    fn pick_file() -> Self {
+        let mut rig = Self::new("|");
+        rig.set("command.Files", "ui1: lists files");
+        rig.act("key Ctrl-P");
+        let options = overlay::Picker {
+            directory: "/p".into(),
+            ..overlay::Picker::default()
+        };
+        rig.send(Update::Picker(1, options));
+        rig.list("own.go", true);
+        rig
+    }
+}
+
+#[test]
+fn a_file_picker_without_a_match_names_the_ways_to_another_project() {
+    let mut rig = Rig::pick_file();
+    assert!(!rig.shows("Switch project"));
+    rig.act("type shell");
+    assert!(rig.shows("“Add folder to project” (Ctrl-K F +) or “Switch project” (Ctrl-K P)"));
+}
+
+#[test]
+fn tab_completes_a_path_that_leads_out_of_the_project() {
+    for (typed, folder) in [("../u/", "/p/../u/"), ("/u/", "/u/")] {
+        let mut rig = Rig::pick_file();
+        let disk = &mut rig.world.disk;
+        disk.insert(folder.into(), "shell.py\nshelf.py\n".into());
+        disk.insert(format!("{folder}shell.py"), String::new());
+
+        rig.act(&format!("type {typed}s\nkey Tab"));
+        assert!(rig.shows(&format!("> {typed}shel ")) && rig.shows("shell.py shelf.py"));
+        rig.act("type l\nkey Tab\ntype \\nx");
+        assert_eq!(
+            rig.world.text_of(&format!("{folder}shell.py")).unwrap(),
+            "x"
+        );
+    }
 }
 
 #[test]
