@@ -25,10 +25,10 @@ pub(crate) const TAB_DEFAULT: u16 = 4;
 const TAG_ROWS_MAX: u16 = 5;
 /// How much of a tag is searched for the name, in code points.
 const TAG_COUNT_MAX: u64 = 8192;
-/// The cells kept for a file's commands, so that they stay in place when `Undo Put` appears.
-const COMMANDS_WIDTH: usize = " Del Snarf Undo Put | Look ".len();
-/// The cells kept for the cursor position and the diagnostic counts.
-const INDICATOR_WIDTH: usize = 13;
+/// The cells kept for a file's commands, so that they stay in place when `Undo Redo Put` appears.
+const COMMANDS_WIDTH: usize = " Del Snarf Undo Redo Put | Look ".len();
+/// The cells of the button with which a page closes a pane.
+pub(crate) const CLOSE_WIDTH: u16 = 3;
 /// The cells that the position needs. With fewer, the tag gets another row.
 const POSITION_WIDTH: u16 = 7;
 const NAME_WIDTH_MIN: usize = 16;
@@ -163,6 +163,31 @@ impl Options {
         }
     }
 
+    /// Returns the cells of a window's tag that its name must leave free.
+    fn width_after_name(&self, state: &State, window: WindowId, tag: &str) -> usize {
+        let is_file = file(state, ViewId::Body(window)).is_some();
+        let is_attended = self.attended.contains(&Some(ViewId::Tag(window)));
+        let words = tag[tag_name(tag).len()..].width();
+        // Without a status row, the height of a tag moves windows, and must not follow the pointer.
+        let words = if self.has_status_row && !is_attended {
+            let hidden: u64 = tags::all_commands(tag).into_iter().map(Span::len).sum();
+            words.saturating_sub(usize::try_from(hidden).unwrap_or(0))
+        } else if is_file {
+            words.max(COMMANDS_WIDTH)
+        } else {
+            words
+        };
+
+        let at_right = if is_file && !self.has_status_row {
+            POSITION_WIDTH
+        } else if self.has_controls {
+            CLOSE_WIDTH
+        } else {
+            0
+        };
+        words + 1 + usize::from(at_right)
+    }
+
     fn comparison_of(&self, view: ViewId) -> Option<ComparedViews> {
         self.compared.filter(|it| it.views.contains(&view))
     }
@@ -251,7 +276,6 @@ impl Options {
         let mut omitted = [Span::default(); 2];
         let (elided, has_ellipsis) = match view {
             ViewId::Tag(window) if self.has_trim && self.expanded != Some(view) => {
-                let is_file = file(state, ViewId::Body(window)).is_some();
                 let root = self.project.as_deref().or_else(|| project(state));
                 let tag = tag_text(buffer);
                 omitted = self.omitted(state, window, &tag);
@@ -260,7 +284,10 @@ impl Options {
                         u16::try_from(tag_name(&tag).chars().count()).unwrap_or(0),
                         false,
                     ),
-                    None => elided(&tag, root, area.width, is_file),
+                    None => {
+                        let reserved = self.width_after_name(state, window, &tag);
+                        elided(&tag, root, usize::from(area.width).saturating_sub(reserved))
+                    }
                 }
             }
             _ => (0, false),
@@ -359,19 +386,13 @@ fn tag_text(tag: &Buffer) -> String {
 }
 
 /// Returns how many code points to hide at the start of a tag: the project's root, and whatever
-/// else would push the commands out of the row. The second result is whether there is more.
-fn elided(tag: &str, root: Option<&str>, width: u16, is_file: bool) -> (u16, bool) {
+/// else makes the name wider than `room`. The second result is whether there is more.
+fn elided(tag: &str, root: Option<&str>, room: usize) -> (u16, bool) {
     let name = tag_name(tag);
     let count = |len: usize| u16::try_from(name[..len].chars().count()).unwrap_or(0);
     let below_root = root.and_then(|root| name.strip_prefix(root));
     let short = below_root.filter(|rest| !rest.is_empty()).unwrap_or(name);
-    let mut reserved = tag[name.len()..].width() + 1;
-    if is_file {
-        reserved = (reserved + usize::from(POSITION_WIDTH)).max(COMMANDS_WIDTH + INDICATOR_WIDTH);
-    }
-    let room = usize::from(width)
-        .saturating_sub(reserved)
-        .max(NAME_WIDTH_MIN);
+    let room = room.max(NAME_WIDTH_MIN);
     if short.width() <= room {
         return (count(name.len() - short.len()), false);
     }

@@ -27,13 +27,12 @@ use crate::layout::{Rect, WindowArea};
 use crate::theme::{Role, Surface};
 use crate::view::Frame;
 use crate::view::changes::{SIGNS, STYLES};
+use crate::view::metrics::CLOSE_WIDTH;
 
 /// The commands of a tag that have another control, or that need a selection or an argument.
 const UNBUTTONED: [&str; 6] = ["Del", "Put", "Snarf", "Look", "Send", "Edit"];
 /// How much of a tag is read, in code points.
 const TAG_COUNT_MAX: u64 = 8192;
-/// The cells of the button that closes a pane.
-const CLOSE_WIDTH: u16 = 3;
 
 pub(crate) fn describe(offers: Offers<'_>, sheet: &mut Sheet<'_>, frame: &Frame) {
     let ws = offers.ws;
