@@ -73,6 +73,33 @@ fn a_file_replaces_the_visible_one_and_the_row_lists_them() {
 }
 
 #[test]
+fn a_name_yields_its_room_only_to_commands_that_are_shown() {
+    let long = "src/click/completion/shell_completion.py";
+    for (name, attended) in [
+        ("bash_completionsV2.go", "bash_completionsV2.go"),
+        (long, "…/shell_completion.py"),
+    ] {
+        let mut world = project(60, 6, &[name]);
+        assert_eq!(screen(&world, 0)[1], format!("▎ {name}"));
+
+        crate::app::windows::point_at(&mut world.uis[0].app.ws, 3, 1);
+        world.pass(0);
+        let expected = format!("▎ {attended} Del Snarf | Look");
+        assert_eq!(screen(&world, 0)[1], expected);
+    }
+}
+
+#[test]
+fn a_file_in_two_panes_is_listed_once() {
+    let mut world = project(80, 24, &["a.rs", "b.rs"]);
+    world.keys("Alt-3 Ctrl-K b");
+    assert_eq!(screen(&world, 0).concat().matches("│ b.rs ").count(), 1);
+
+    world.keys("Enter");
+    assert_eq!(visible(&world, 0), "b.rs 40x22, *a.rs 40x22");
+}
+
+#[test]
 fn the_row_keeps_the_current_file_in_view_and_counts_the_rest() {
     let names: Vec<_> = (0..15).map(|n| format!("d{n}/mod.rs")).collect();
     let names: Vec<_> = names.iter().map(String::as_str).collect();

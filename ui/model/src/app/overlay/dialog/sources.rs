@@ -1,6 +1,7 @@
 //! The items of the built-in pickers: windows, rows and sessions.
 
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 
 use apex_commands::exec;
 use apex_config::settings::Setting;
@@ -92,8 +93,15 @@ pub(super) fn windows(ws: &Workspace, recent: &[WindowId]) -> Entries {
     let mut ids: Vec<_> = state.windows().map(|(id, _)| id).collect();
     ids.order_by_cached_key(|id| {
         let age = recent.iter().position(|other| other == id);
-        (ws.last_window == Some(*id), age.unwrap_or(usize::MAX))
+        (ws.last_window != Some(*id), age.unwrap_or(usize::MAX))
     });
+    // As in the top row, a file that several panes show has one entry.
+    if ws.geometry.options.has_status_row {
+        let mut listed = BTreeSet::new();
+        ids.retain(|id| state.is_side(*id) || listed.insert(state.buffer_of(ViewId::Body(*id))));
+    }
+    ids.order_by_key(|id| ws.last_window == Some(*id));
+
     let entry = |id| {
         if let Some(comparison) = state.comparison_of(id) {
             let item = item(comparison.description.name, "comparison".into());
