@@ -368,10 +368,7 @@ pub(crate) fn on_edit(
             panes::next_panel(ws)?;
             None
         }
-        Edit::Escape => {
-            leave(ws)?;
-            None
-        }
+        Edit::Escape => escape(ws)?,
         Edit::Copy | Edit::CopyOrLine { cuts: false } => return Ok(Outcome::Left((view, edit))),
         edit => {
             if edit.changes_text() {
@@ -479,6 +476,19 @@ pub(crate) fn focused_list(ws: &Workspace) -> Result<ViewId> {
     match ws.focused_body() {
         Some(view) if ws.kind(view) == WindowKind::List => Ok(view),
         _ => miss("this is not a list; go to a panel first"),
+    }
+}
+
+/// Leaves a panel. If no text is open, returns the intent that opens the project's listing, through
+/// which the first screen takes the focus.
+fn escape(ws: &mut Workspace) -> Result<Option<Intent>> {
+    let result = leave(ws);
+    let has_first_screen = ws.geometry.options.has_status_row && !ws.session.is_viewer();
+    match ws.own_project() {
+        Some(root) if result.is_err() && has_first_screen => {
+            Ok(Some(Intent::open(root.to_string(), String::new())))
+        }
+        _ => result.map(|()| None),
     }
 }
 

@@ -249,6 +249,18 @@ fn the_tree_goes_with_the_first_screen_unless_the_user_has_been_in_it() {
 }
 
 #[test]
+fn escape_leads_from_the_tree_to_the_first_screen_although_no_window_is_open() {
+    let mut world = first_screen(100, 30);
+    world.keys("Ctrl-K c");
+    assert_eq!(world.text_of("/t/"), None);
+    let mut tool = Tool::start(&mut world);
+    tool.show(&mut world, docking("+tree", Side::Left), " README\n");
+
+    world.keys("Esc Down Enter");
+    assert!(world.screen_has("A.RS"));
+}
+
+#[test]
 fn the_question_about_trust_waits_for_the_first_file() {
     let mut world = first_screen(100, 30);
     let (key, value) = TRUST_QUESTION
