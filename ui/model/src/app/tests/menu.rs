@@ -365,6 +365,11 @@ fn the_palette_knows_the_words_of_other_editors() {
         ("git push", "Git push"),
         ("Putall", "Putall"),
         ("next-error", "NextError"),
+        ("extract", "Actions"),
+        ("Alt-Left", "focus-left"),
+        ("alt+left", "focus-left"),
+        ("Ctrl-K s", "Symbols"),
+        ("Ctrl-K S", "AllSymbols"),
     ] {
         let first = world.find_in_palette(query).remove(0);
         assert!(first.contains(&format!(" {name} ")), "{query}: {first}");

@@ -69,14 +69,16 @@ impl Palette {
     }
 
     fn entry(&self, ws: &Workspace, bindings: &Bindings, active: &[Binding], row: &Row) -> Entry {
-        let mut keys = bindings.keys_of(ws, active, row).into_iter();
-        let mut shown = keys.next().unwrap_or_default();
-        if let Some(second) = keys.find(|second| shown.len() + second.len() + 2 <= KEYS_WIDTH) {
+        let keys = bindings.keys_of(ws, active, row);
+        let mut shown = keys.first().cloned().unwrap_or_default();
+        let mut others = keys.iter().skip(1);
+        if let Some(second) = others.find(|second| shown.len() + second.len() + 2 <= KEYS_WIDTH) {
             shown = format!("{shown}, {second}");
         }
         let age = self.recent.iter().position(|label| label == row.label());
         let terms = Terms {
             names: [row.name(), row.action].map(String::from).into(),
+            keys,
             label: row.label().into(),
             phrases: format!("{}, {} {}", row.listing.words, row.tool, row.label()),
             help: row.help.clone(),
@@ -104,6 +106,7 @@ fn setting_entry((listed, target): (Listed, Target)) -> Entry {
     let label = format!("Settings: {}", listed.label);
     let terms = Terms {
         names: Vec::new(),
+        keys: Vec::new(),
         label: label.clone(),
         phrases: format!("{0}, settings {0}", listed.key),
         help: listed.help.clone(),
@@ -123,6 +126,7 @@ fn tool_entry(tool: ListedTool) -> Option<Entry> {
     let target = Target::command(format!("Tools {}", tool.name));
     let terms = Terms {
         names: Vec::new(),
+        keys: Vec::new(),
         label: label.clone(),
         phrases: String::new(),
         help: tool.summary.clone(),

@@ -11,9 +11,10 @@ pub(super) struct Fit {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Closeness {
-    /// The query is its name, letter for letter. Names such as `Look` and `look` differ only so.
+    /// The query is its name or its key, letter for letter. Names such as `Look` and `look` differ
+    /// only so.
     Name,
-    /// The query is its label.
+    /// The query is its label, or another spelling of its key.
     Label,
     /// The query has the words of its label, of a name, or of one of its other phrases.
     Phrase,
@@ -52,6 +53,7 @@ pub(super) enum Standing {
 pub(super) struct Terms {
     /// The names that `keys.toml` and the command line know it by.
     pub(super) names: Vec<String>,
+    pub(super) keys: Vec<String>,
     pub(super) label: String,
     /// Separated by commas.
     pub(super) phrases: String,
@@ -103,8 +105,13 @@ impl Terms {
         };
         let titles = || [&label].into_iter().chain(&names);
         let letters = fuzzy::Query::new(query);
-        Some(if self.names.iter().any(|name| name == query) {
+        // A key such as Delete or vim's `dd` would push aside the rows that have those letters.
+        let is_word = query.chars().all(char::is_alphabetic);
+        let keys = if is_word { &[][..] } else { &self.keys };
+        Some(if self.names.iter().chain(keys).any(|name| name == query) {
             Closeness::Name
+        } else if keys.iter().any(|key| spelling(key) == spelling(query)) {
+            Closeness::Label
         } else if wanted.is_empty() {
             self.label.contains(query).then_some(Closeness::InLabel)?
         } else if self.label.eq_ignore_ascii_case(query) {
@@ -124,6 +131,11 @@ impl Terms {
             Closeness::Letters
         })
     }
+}
+
+/// Returns the same text for `Alt-Left` and `alt+left`.
+fn spelling(key: &str) -> String {
+    key.to_lowercase().replace('+', "-")
 }
 
 /// Returns the words of a text in lower case, without punctuation.
