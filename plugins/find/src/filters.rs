@@ -5,8 +5,8 @@ use apex_sdk::files::{self, Query};
 
 use crate::folders::Folder;
 
-/// Shown while nothing matches.
-pub const USAGE: &str = "after the text: in:FOLDER in:*.EXT not:… is:word case:yes";
+/// Shown while nothing matches. All hints use these examples, which show a folder and a glob.
+pub const USAGE: &str = "filters go after the text: in:src not:*.md is:word case:yes";
 
 /// How capitals are matched.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

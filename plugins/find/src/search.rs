@@ -13,11 +13,12 @@ use crate::folders::{Folder, Folders};
 use crate::listing::{check_complete, finish_picker};
 use crate::pattern::{self, Pattern};
 use crate::results::{Results, label};
-use crate::symbols::partial_definition;
+use crate::symbols::{name_column, partial_definition};
 use crate::windows::Windows;
 
-const PANEL_HINT: &str = "Alt-?: keep in a panel";
-const LAST_HINT: &str = "Alt-?: the last search";
+/// Each fits below a list of 80 columns.
+const PANEL_HINT: &str = "filter with in:src not:*.md; Alt-? (question mark) keeps this in a panel";
+const LAST_HINT: &str = "filter with in:src not:*.md; Alt-? (question mark) has the last search";
 const SYMBOLS: &str = "GrepSymbols";
 
 enum Target {
@@ -34,6 +35,8 @@ struct Search {
     completeness: Result,
     /// The pattern as it was typed, without its filters.
     text: String,
+    /// Whether the pattern is for a keyword and a name.
+    is_for_definitions: bool,
     filters: Filters,
     query: Query,
     target: Target,
@@ -92,7 +95,7 @@ impl Searches {
             self.pickers.insert(id, (folders.clone(), call));
             self.search(folders, &pattern, Target::Picker { id, generation: 0 })?;
             if keeps_last {
-                overlays::set_status(id, &format!("{USAGE}; {LAST_HINT}"))?;
+                overlays::set_status(id, LAST_HINT)?;
             }
             return Ok(Progress::Pending);
         }
@@ -174,7 +177,8 @@ impl Searches {
             Target::Picker { id, .. } => self.pickers.get(id).map(|(_, call)| call),
             Target::Script(call) | Target::Window(call) => Some(call),
         };
-        let text = if call.is_some_and(|it| it.name() == SYMBOLS) && !text.is_empty() {
+        let is_for_definitions = call.is_some_and(|call| call.name() == SYMBOLS);
+        let text = if is_for_definitions && !text.is_empty() {
             partial_definition(text)
         } else {
             text.into()
@@ -186,6 +190,7 @@ impl Searches {
             completeness: Ok(()),
             query: pattern::query(&text, true, &filters),
             text,
+            is_for_definitions,
             filters,
             target,
             matches: Vec::new(),
@@ -294,21 +299,27 @@ impl Search {
             self.matches.extend(matches);
             return Ok(());
         };
-        let item = |found: LineMatch| Item {
+        let items = Vec::from_iter(matches.into_iter().map(|found| self.item(found)));
+        overlays::add_items(id, generation, &items, false)
+    }
+
+    fn item(&self, found: LineMatch) -> Item {
+        // Commands such as `Callers` need the cursor on the name.
+        let column = if self.is_for_definitions {
+            name_column(&found.text, found.at.q0)
+        } else {
+            found.at.q0
+        };
+
+        Item {
             label: format!("{} {}", label(&found), found.text.trim()),
             detail: String::new(),
             location: Some(Location {
                 path: found.path,
                 line: found.line as u32 + 1,
-                column: found.at.q0 as u32 + 1,
+                column: column as u32 + 1,
             }),
-        };
-        overlays::add_items(
-            id,
-            generation,
-            &matches.into_iter().map(item).collect::<Vec<_>>(),
-            false,
-        )
+        }
     }
 
     /// Shows the matches. `completeness` is an error if the search left anything out.

@@ -1,9 +1,12 @@
 //! Finds a name's definition and its uses by their text, for files that no language server serves.
 
+use std::sync::LazyLock;
+
 use apex_sdk::overlays::{Item, Location};
 use apex_sdk::positions;
 use apex_sdk::proposals::Change;
 use apex_sdk::{Call, Error, ErrorKind, LineMatch, Progress, Result, ask, session, tasks};
+use regex::Regex;
 
 use crate::filters::{Case, Filters};
 use crate::folders::Folders;
@@ -22,6 +25,16 @@ const GLOBAL: &str = r"^(?:(?:pub\S*|export|static|const|let|var|val)\s+)*";
 /// Returns the pattern for the definitions of names that contain a text.
 pub fn partial_definition(text: &str) -> String {
     format!(r"{KEYWORD}\w*{}", regex::escape(text))
+}
+
+/// Returns the column of the name in a line that has matched a [`partial_definition`] at `start`.
+pub fn name_column(line: &str, start: u64) -> u64 {
+    static LEAD: LazyLock<Regex> =
+        LazyLock::new(|| Regex::new(&format!("(?i)^{KEYWORD}")).expect("the pattern is fixed"));
+
+    let rest = String::from_iter(line.chars().skip(start as usize));
+    let lead = LEAD.find(&rest).map_or("", |lead| lead.as_str());
+    start + lead.chars().count() as u64
 }
 
 fn definition(name: &str) -> String {
@@ -143,8 +156,6 @@ impl Found {
 
 #[cfg(test)]
 mod tests {
-    use regex::Regex;
-
     use super::*;
 
     #[test]
@@ -164,6 +175,13 @@ mod tests {
         for line in ["def shops():", "    shop = 1", "shop == 1", "x = shop()"] {
             assert!(!pattern.is_match(line), "{line}");
         }
+    }
+
+    #[test]
+    fn the_name_follows_the_keyword_and_the_receiver() {
+        assert_eq!(name_column("    async def shop(self):", 10), 14);
+        assert_eq!(name_column("func (é *Shop) BigShop() {", 0), 15);
+        assert_eq!(name_column("a line that was cut short", 2000), 2000);
     }
 
     #[test]

@@ -141,7 +141,9 @@ impl Transaction {
             0 if summary.is_empty() => summary.push("nothing to change".into()),
             0 => {}
             1 => summary.push("changed 1 file".into()),
-            count => summary.push(format!("changed {count} files; choose `Putall`")),
+            count => summary.push(format!(
+                "changed {count} files without saving; choose `Putall`"
+            )),
         }
         Ok(summary.join(", "))
     }

@@ -187,6 +187,23 @@ pub fn word_at(text: &Rope, offset: u64) -> Span {
     (offset - before..offset + after).into()
 }
 
+/// Returns where a name first occurs as a word near the start of its definition.
+pub fn find_name(text: &Rope, definition: Span, name: &str) -> Option<u64> {
+    const COUNT_MAX: u64 = 1000;
+
+    let near = definition.q0 as usize..definition.q1.min(definition.q0 + COUNT_MAX) as usize;
+    let head = text.slice(near).to_string();
+    // A decorator such as `@name.setter` only uses the name.
+    let is_joined = |c| is_word(c) || c == '@';
+    let is_whole = |start: &usize| {
+        !head[..*start].ends_with(is_joined) && !head[start + name.len()..].starts_with(is_word)
+    };
+
+    let mut starts = head.match_indices(name).map(|(start, _)| start);
+    let start = starts.find(is_whole)?;
+    Some(definition.q0 + head[..start].chars().count() as u64)
+}
+
 /// Returns the first place of the one name that an edit has both defined and used, if there is one.
 ///
 /// Servers do not say in any standard way what they have called an extracted variable or function.
@@ -250,6 +267,19 @@ pub fn difference(old: &Rope, new: &Rope) -> Splice {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_name_is_found_after_keywords_and_decorators() {
+        for (definition, name, expected) in [
+            ("def de(é):", "de", Some(4)),
+            ("@é.setter\ndef é(self):", "é", Some(14)),
+            ("func (s *T) Run() {}", "T.Run", None),
+        ] {
+            let text = Rope::from(definition);
+            let whole = (0..text.len_chars()).into();
+            assert_eq!(find_name(&text, whole, name), expected, "{definition}");
+        }
+    }
 
     fn edit([a, b, c, d]: [u32; 4], text: &str) -> TextEdit {
         TextEdit::new(

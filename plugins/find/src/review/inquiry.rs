@@ -13,8 +13,8 @@ use crate::lines::{content, current_text};
 use crate::listing::{TOO_MANY, search_all};
 use crate::pattern::Pattern;
 
-pub const SEARCH_TITLE: &str = "Search in a panel (TEXT in:*.EXT not:FOLDER is:word case:yes)";
-const REPLACE_TITLE: &str = "Replace in project (TEXT in:*.EXT not:DIR is:word is:regex case:yes)";
+pub const SEARCH_TITLE: &str = "Search in a panel (TEXT in:src not:*.md is:word case:yes)";
+const REPLACE_TITLE: &str = "Replace in project (TEXT in:src not:*.md is:word is:regex case:yes)";
 const SEARCHED_AS_TEXT: &str = "Not a regular expression; searched as text";
 
 /// A search and its result.

@@ -13,16 +13,20 @@ use lsp_types::{Position, Range};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use super::context::{Context, Need, position_params};
+use super::context::{Context, Need, position_params, report};
 use super::places::{Form, Locator, PLACE_COUNT_MAX, Place, Places, fill, picker, present};
-use crate::markup::one_line;
+use crate::markup::{clip, one_line};
 use crate::protocol::uri;
 use crate::server::Server;
+use crate::text;
 
 const PREPARE: &str = CallHierarchyPrepare::METHOD;
 const DEPTH_MAX: usize = 10;
 /// The most functions whose calls are fetched for one tree.
 const EXPANDED_COUNT_MAX: usize = 200;
+/// The most bytes of a name in a title.
+const NAME_LEN_MAX: usize = 100;
+const KEEP_LABEL: &str = "Keep this list in a window, to visit each place";
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Direction {
@@ -55,6 +59,12 @@ struct Row {
     position: Position,
 }
 
+/// The calls that one picker shows, with the place of each.
+struct Level {
+    rows: Vec<Row>,
+    places: Places,
+}
+
 struct Hierarchy<'a> {
     context: &'a Context,
     server: &'a Server,
@@ -70,24 +80,76 @@ pub async fn run(context: &Context, direction: Direction) -> Result {
             Error::failed(format!("usage: {name} [DEPTH], from 1 to {DEPTH_MAX}"))
         })?),
     };
-    let server = context.server(PREPARE).await?;
-    let params = |at: apex_sdk::Span| position_params(server, &context.document, at.q0);
-    let reply = context.ask(server, PREPARE, Need::AnyResult, params).await;
-    let items: Option<Vec<Value>> = server.parse(&reply?.json)?;
-    let roots = Vec::from_iter(items.into_iter().flatten().filter_map(Function::new));
-    if roots.is_empty() {
-        return context.nothing("the cursor is not on a function's name");
-    }
-    let hierarchy = Hierarchy {
-        context,
-        server,
-        direction,
-    };
     if depth.is_none() && call.is_interactive() {
-        return hierarchy.browse(roots).await;
+        return browse(context, direction).await;
     }
-    let tree = hierarchy.tree(&roots, depth.unwrap_or(1));
+
+    let tree = async {
+        let hierarchy = Hierarchy::new(context, direction).await?;
+        let roots = hierarchy.functions_at_cursor().await?;
+        hierarchy.tree(&roots, depth.unwrap_or(1)).await
+    };
     present(call, context.project(), tree).await
+}
+
+/// Shows one level at a time. The picker's second action goes to the next.
+///
+/// The picker opens before the server is asked, so that keys do not wait for one that is starting.
+async fn browse(context: &Context, direction: Direction) -> Result {
+    let (call, noun) = (&context.call, direction.noun());
+    let word = text::word_at(context.base.text(), call.body_selection.q0);
+    let mut name = context.base.text().slice(word.range()).to_string();
+    // `None` stands for the functions at the cursor.
+    let mut function = None;
+
+    loop {
+        let options = Picker {
+            title: match clip(&name, NAME_LEN_MAX) {
+                "" => call.name().into(),
+                name => format!("{} of {name}", call.name()),
+            },
+            alternate: format!("its {noun}"),
+            ..picker(call, context.project())
+        };
+        let id = overlays::pick(call.call, &options)?;
+        let level = pin!(Level::fetch(context, direction, function.clone()));
+        let closed = pin!(ask::event(id));
+        let Either::Left((level, closed)) = select(level, closed).await else {
+            return Ok(());
+        };
+        let Level { rows, places } = match level {
+            Ok(level) => level,
+            Err(error) => {
+                fill(id, 0, &Err(error))?;
+                closed.await;
+                return Ok(());
+            }
+        };
+
+        // The second action is taken, so keeping the list is a row.
+        let has_several = rows.len() > 1;
+        let keep = has_several.then(|| ask::item(KEEP_LABEL, ""));
+        places.add_to(id, 0)?;
+        overlays::add_items(id, 0, keep.as_slice(), true)?;
+
+        let OverlayEvent::Picked(choice) = closed.await else {
+            return Ok(());
+        };
+        match choice.index.map(|index| rows.get(index as usize)) {
+            Some(None) => return places.keep(call),
+            Some(Some(row)) if choice.alternate => {
+                name.clone_from(&row.function.name);
+                function = Some(row.function.clone());
+            }
+            Some(Some(_)) if has_several => {
+                let count = rows.len();
+                let advice = "the last row of the list keeps them in a window";
+                return report(call, &format!("one of {count} {noun}; {advice}"));
+            }
+            Some(Some(_)) => return Ok(()),
+            None => {}
+        }
+    }
 }
 
 fn parse_depth(text: &str) -> Option<usize> {
@@ -120,44 +182,56 @@ impl Row {
     }
 }
 
-impl Hierarchy<'_> {
-    const fn noun(&self) -> &'static str {
-        match self.direction {
-            Direction::Incoming => "callers",
-            Direction::Outgoing => "callees",
+impl Direction {
+    const fn noun(self) -> &'static str {
+        match self {
+            Self::Incoming => "callers",
+            Self::Outgoing => "callees",
         }
     }
+}
 
-    /// Shows one level at a time. The picker's second action goes to the next.
-    async fn browse(&self, mut functions: Vec<Function>) -> Result {
-        let (call, project) = (&self.context.call, self.context.project());
-        loop {
-            let options = Picker {
-                title: format!("{} of {}", call.name(), functions[0].name),
-                alternate: format!("its {}", self.noun()),
-                ..picker(call, project)
-            };
-            let id = overlays::pick(call.call, &options)?;
-            let shown = functions.clone();
-            let (rows, closed) = (pin!(self.first_level(&shown)), pin!(ask::event(id)));
-            let Either::Left((rows, closed)) = select(rows, closed).await else {
-                return Ok(());
-            };
-            let mut locator = Locator::new(self.server);
-            let places = rows.as_ref().map_err(Error::clone).map(|rows| {
-                let items = rows.iter().map(|row| row.place(&mut locator, 0));
-                self.places(items.collect(), 0, None)
-            });
-            fill(id, 0, &places)?;
-            let chosen = match closed.await {
-                OverlayEvent::Picked(choice) if choice.alternate => choice.index,
-                _ => return Ok(()),
-            };
-            let rows = rows.unwrap_or_default();
-            if let Some(row) = chosen.and_then(|index| rows.get(index as usize)) {
-                functions = vec![row.function.clone()];
-            }
+impl Level {
+    /// Asks for the calls of a function, or else of those at the cursor.
+    async fn fetch(
+        context: &Context,
+        direction: Direction,
+        function: Option<Function>,
+    ) -> Result<Self> {
+        let hierarchy = Hierarchy::new(context, direction).await?;
+        let functions = match function {
+            Some(function) => vec![function],
+            None => hierarchy.functions_at_cursor().await?,
+        };
+        let rows = hierarchy.first_level(&functions).await?;
+
+        let mut locator = Locator::new(hierarchy.server);
+        let items = Vec::from_iter(rows.iter().map(|row| row.place(&mut locator, 0)));
+        let places = hierarchy.places(items, 0, None);
+        Ok(Self { rows, places })
+    }
+}
+
+impl<'a> Hierarchy<'a> {
+    async fn new(context: &'a Context, direction: Direction) -> Result<Self> {
+        Ok(Self {
+            context,
+            server: context.server(PREPARE).await?,
+            direction,
+        })
+    }
+
+    async fn functions_at_cursor(&self) -> Result<Vec<Function>> {
+        let (context, server) = (self.context, self.server);
+        let params = |at: apex_sdk::Span| position_params(server, &context.document, at.q0);
+        let reply = context.ask(server, PREPARE, Need::AnyResult, params).await;
+        let items: Option<Vec<Value>> = server.parse(&reply?.json)?;
+
+        let functions = Vec::from_iter(items.into_iter().flatten().filter_map(Function::new));
+        if functions.is_empty() {
+            return Err(Error::failed("the cursor is not on a function's name"));
         }
+        Ok(functions)
     }
 
     /// Returns the calls as an indented list. Each function is expanded once.
@@ -209,7 +283,7 @@ impl Hierarchy<'_> {
         }
         rows.retain(|row| seen.insert((row.function.path.clone(), row.position)));
         if rows.is_empty() {
-            return Err(Error::failed(format!("no {} found", self.noun())));
+            return Err(Error::failed(format!("no {} found", self.direction.noun())));
         }
         Ok(rows)
     }

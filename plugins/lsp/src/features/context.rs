@@ -13,7 +13,7 @@ use crate::document::Document;
 use crate::edit::Snapshot;
 use crate::markup::{Prose, clip, one_line};
 use crate::protocol::message::Json;
-use crate::server::Server;
+use crate::server::{Server, Status};
 use crate::workspace::Served;
 use crate::{tasks, text};
 
@@ -43,6 +43,22 @@ pub enum Need {
     AllResults,
 }
 
+/// Says that a server is starting. It also ends if the command stops waiting.
+struct StartNotice(Option<u64>);
+
+impl StartNotice {
+    fn new(server: &Server) -> Self {
+        let text = format!("{} is starting", server.config.name);
+        Self(desk::notify(Level::Info as u32, &text).ok())
+    }
+}
+
+impl Drop for StartNotice {
+    fn drop(&mut self) {
+        self.0.into_iter().for_each(desk::clear);
+    }
+}
+
 impl Context {
     pub fn new(call: Call, Served { document, servers }: Served) -> Self {
         Self {
@@ -61,7 +77,7 @@ impl Context {
     pub async fn server(&self, method: &str) -> Result<&Rc<Server>> {
         let mut failure = None;
         for server in &self.servers {
-            match server.ready().await {
+            match self.wait_for(server).await {
                 Ok(()) if server.options(method, &self.document).is_some() => return Ok(server),
                 Ok(()) => {}
                 Err(error) => failure = failure.or(Some(error)),
@@ -69,6 +85,13 @@ impl Context {
         }
         let unsupported = format!("does not support {}", self.call.name());
         Err(failure.unwrap_or_else(|| self.servers[0].error(&unsupported)))
+    }
+
+    /// Waits until a server is ready, and meanwhile tells the user if it is starting.
+    async fn wait_for(&self, server: &Server) -> Result {
+        let is_starting = matches!(server.status(), Status::Starting);
+        let _notice = (is_starting && self.call.is_interactive()).then(|| StartNotice::new(server));
+        server.ready().await
     }
 
     /// Like [`ask`]. `params` receives the command's selection in the current text.

@@ -4,7 +4,7 @@
 
 use std::cmp::Reverse;
 
-use lsp_types::{Position, Range, SymbolKind};
+use lsp_types::{Range, SymbolKind};
 
 use crate::markup::one_line;
 use crate::protocol::types::Symbol;
@@ -18,7 +18,8 @@ pub struct Entry {
     /// The name of the entry around it, or else the container that the server names.
     pub owner: Option<String>,
     pub depth: usize,
-    pub start: Position,
+    /// The range of the name, or else of the whole definition.
+    pub name_range: Range,
     pub whole: Range,
 }
 
@@ -125,7 +126,7 @@ fn add(entries: &mut Vec<Entry>, symbol: Symbol, parent: &Parent) -> Parent {
             kind: symbol.kind,
             owner: owner.map(|owner| owner.name.clone()).or(container),
             depth: owner.map_or(0, |owner| owner.depth + 1),
-            start: symbol.selection_range.unwrap_or(whole).start,
+            name_range: symbol.selection_range.unwrap_or(whole),
             whole,
         };
         own.owner = Some(entries.len());

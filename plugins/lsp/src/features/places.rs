@@ -6,9 +6,10 @@ use apex_sdk::overlays::{self, Item, Location, Picker};
 use apex_sdk::proposals::Change;
 use apex_sdk::{Call, Error, OverlayEvent, Result, ask, files};
 use futures::future::{Either, select};
-use lsp_types::Position;
+use lsp_types::{Position, Range};
 use ropey::Rope;
 
+use super::context::report;
 use crate::markup::one_line;
 use crate::protocol::uri;
 use crate::server::Server;
@@ -55,16 +56,22 @@ impl<'a> Locator<'a> {
         }
     }
 
+    /// Returns the place of a symbol's name. Some servers give the range of its whole definition,
+    /// at whose keyword commands such as `Callers` find nothing.
+    pub fn place_of_name(&mut self, path: &str, range: Range, name: &str) -> Place {
+        self.load(path);
+        let encoding = self.server.encoding();
+        let found = self.text.as_ref().and_then(|text| {
+            let offset = text::find_name(text, encoding.span(text, range), name)?;
+            Some(encoding.position(text, offset))
+        });
+        self.place(path, found.unwrap_or(range.start))
+    }
+
     /// Returns a place with the text of its line.
     pub fn place(&mut self, path: &str, position: Position) -> Place {
+        self.load(path);
         let document = self.server.document(path);
-        if self.path != path {
-            self.path = path.into();
-            let open = document
-                .as_ref()
-                .map(|document| document.current().text().clone());
-            self.text = open.or_else(|| self.read(path));
-        }
         let line = self
             .text
             .as_ref()
@@ -78,6 +85,15 @@ impl<'a> Locator<'a> {
             line: position.line.saturating_add(1),
             column: column.saturating_add(1),
             text: one_line(&String::from_iter(start)),
+        }
+    }
+
+    fn load(&mut self, path: &str) {
+        if self.path != path {
+            self.path = path.into();
+            let document = self.server.document(path);
+            let open = document.map(|document| document.current().text().clone());
+            self.text = open.or_else(|| self.read(path));
         }
     }
 
@@ -150,10 +166,7 @@ pub async fn present(
     if let OverlayEvent::Picked(choice) = closed.await
         && choice.alternate
     {
-        let (name, places) = (format!("{project}/+{}", call.name()), places?);
-        let (mut listing, omitted) = places.listing(|path| places.relative(path));
-        listing.extend(places.shortfall(omitted).map(|why| why + "\n"));
-        apex_sdk::show_output(&name, listing)?;
+        places?.keep(call)?;
     }
     Ok(())
 }
@@ -168,7 +181,15 @@ pub fn fill(picker: u64, generation: u64, places: &Result<Places>) -> Result {
 }
 
 impl Places {
-    fn add_to(&self, picker: u64, generation: u64) -> Result {
+    /// Shows the list in a window that is named after its command.
+    pub fn keep(&self, call: &Call) -> Result {
+        let (mut listing, omitted) = self.listing(|path| self.relative(path));
+        listing.extend(self.shortfall(omitted).map(|why| why + "\n"));
+        apex_sdk::show_output(&format!("{}/+{}", self.project, call.name()), listing)?;
+        report(call, "the list is kept; `NextError` visits each place")
+    }
+
+    pub fn add_to(&self, picker: u64, generation: u64) -> Result {
         let mut rows = (0..self.items.len())
             .map(|index| self.row(index))
             .peekable();

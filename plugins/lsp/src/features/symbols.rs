@@ -76,7 +76,8 @@ async fn list_file(context: &Context) -> Result {
         let mut locator = Locator::new(server);
         let (mut items, mut rows) = (Vec::new(), Vec::new());
         for entry in &entries {
-            let place = locator.place(&context.document.file.path, entry.start);
+            let path = &context.document.file.path;
+            let place = locator.place_of_name(path, entry.name_range, &entry.name);
             rows.push((entry.label(), format!("{}: {}", place.line, place.text)));
             let text = describe(&entry.name, entry.kind, entry.owner.as_deref());
             items.push(Place { text, ..place });
@@ -125,7 +126,7 @@ async fn search(context: &Context, query: &str) -> Result<Places> {
         let container = symbol.container_name.filter(|name| !name.is_empty());
         Some(Place {
             text: describe(&symbol.name, symbol.kind, container.as_deref()),
-            ..locator.place(&uri::to_path(&location.uri)?, location.range.start)
+            ..locator.place_of_name(&uri::to_path(&location.uri)?, location.range, &symbol.name)
         })
     });
     let items = Vec::from_iter(located.take(PLACE_COUNT_MAX));

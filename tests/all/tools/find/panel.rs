@@ -204,6 +204,9 @@ fn a_definition_is_found_by_its_keyword() {
     editor.ui.wait_for("2/2");
     editor.ui.wait_for("a.py:2: class BigShop");
     editor.ui.wait_for("b.go:1: func");
+
+    editor.ui.keys(" in:*.py\r!");
+    editor.ui.wait_for("class !BigShop");
 }
 
 #[test]

@@ -36,7 +36,7 @@ fn check(files: &[(&str, &str)]) -> Home {
 
     assert_eq!(
         main.exec("Rename surface"),
-        "changed 2 files; choose `Putall`\n"
+        "changed 2 files without saving; choose `Putall`\n"
     );
     assert_eq!(on_disk(&path(&home, files[1].0)), files[1].1);
     main.exec("Undo");
