@@ -183,6 +183,17 @@ impl Assist {
         !ws.session.is_acme() && self.stops.is_none()
     }
 
+    /// Says which keys act on a menu without a selected row.
+    fn menu_keys(&self, ws: &Workspace) -> &'static str {
+        if self.is_tab_free(ws) {
+            "Tab accepts, Ctrl-N selects"
+        } else if ws.session.is_acme() {
+            "Ctrl-N selects"
+        } else {
+            "Tab moves on, Ctrl-N selects"
+        }
+    }
+
     fn popup_key(&mut self, bound: Option<&Input>) -> bool {
         let Some(mut popup) = self.popup.take() else {
             return false;
@@ -300,7 +311,7 @@ impl Assist {
         extra: Vec<Splice>,
     ) -> Option<GroupId> {
         let settings = BufferSettings::new(ws.state(), ws.buffer(view)?);
-        let (plan, stops) = insert::plan(&settings, &ws.selections(view), insertion, extra)?;
+        let (plan, stops) = insert::plan(ws, &settings, &ws.selections(view), insertion, extra)?;
         let group = editor.complete(ws, view, plan).ok()?;
         self.stops = self.stops.take().unwrap_or_default().enter(ws, view, stops);
         Some(group)
@@ -543,7 +554,7 @@ impl Assist {
         let painted = menu.map(|menu| {
             (
                 menu,
-                shown::paint(menu, ws, grid, &mut space, self.is_tab_free(ws)),
+                shown::paint(menu, ws, grid, &mut space, self.menu_keys(ws)),
             )
         });
         if let Some(answers) = self.shown_answers() {
@@ -563,7 +574,7 @@ impl Assist {
         };
         let menu = self.menu.as_ref().filter(|menu| menu.is_visible());
         if let Some(menu) = menu {
-            shown::describe(menu, ws, sheet, cell, &self.colours, self.is_tab_free(ws));
+            shown::describe(menu, ws, sheet, cell, &self.colours, self.menu_keys(ws));
         }
         if let Some(answers) = self.shown_answers() {
             let contents = answers.contents(ws, "", &self.colours);

@@ -80,9 +80,21 @@ fn stops_survive_erasing_and_end_with_undo() {
 fn in_a_snippet_tab_accepts_only_a_selected_row() {
     for (select, expected) in [("", "fn add(|) {"), ("key Ctrl-N\n", "fn addition|() {")] {
         let (mut world, view) = after("/t/f.rs", "|\naddition", "type fn\\tadd\nwait 1000");
-        assert!(world.screen_has("Ctrl-N selects") && !world.screen_has("Tab accepts"));
+        assert!(world.screen_has("Tab moves on, Ctrl-N selects"));
         world.act(0, &format!("{select}key Tab"));
         assert_eq!(world.shown(0, view).lines().next(), Some(expected));
+    }
+}
+
+#[test]
+fn a_call_without_placeholders_leaves_tab_to_complete_its_arguments() {
+    for body in ["f($1)", "f(${1:})$0", "f($0)"] {
+        let file = serde_json::json!({"a": { "prefix": "call", "body": body }});
+        let (mut world, view) = after("/t/f.go", "|\naddition", "");
+        world.uis[0].app.router.overlays.assist.library =
+            library(&[("go.json", &file.to_string())]);
+        world.act(0, "type call\\tcall\\tadd\nwait 1000\ntype \\t), x);");
+        assert_eq!(world.shown(0, view), "f(f(addition), x);|\naddition");
     }
 }
 

@@ -41,6 +41,7 @@ impl Insertion {
 /// Returns the plan that makes an insertion at every selection together with `extra` edits, and the
 /// fields of each tab stop after it. Returns `None` if the edits conflict.
 pub(super) fn plan(
+    ws: &Workspace,
     settings: &BufferSettings<'_>,
     selections: &Selections,
     insertion: &Insertion,
@@ -53,12 +54,14 @@ pub(super) fn plan(
         .map(|splice| (splice, Vec::new()))
         .collect();
     let mut end = 0;
+    let mut is_empty_call = false;
     for selected in selections.aligned(buffer.text()).spans() {
         // Neighbouring cursors can be inside the same word.
         let at = insertion.replaced(buffer.text(), selected);
         let at = Span::new(at.q0.max(end), at.q1.max(end));
-        let Snippet { text, stops } = expand(settings, at.q0, insertion, &unit);
-        parts.push((Splice::new(at, text), stops));
+        let snippet = expand(settings, at.q0, insertion, &unit);
+        is_empty_call = snippet.is_empty_call();
+        parts.push((Splice::new(at, snippet.text), snippet.stops));
         end = at.q1;
     }
     parts.order_by_key(|(splice, _)| splice.at);
@@ -79,7 +82,13 @@ pub(super) fn plan(
         added += splice.count();
         removed += splice.at.len();
     }
-    let selections = select(stops.first()?, selections)?;
+    let mut selections = select(stops.first()?, selections)?;
+
+    // The parentheses act as if the user had typed them, so Tab can complete the arguments.
+    if is_empty_call && !ws.session.is_acme() {
+        stops.truncate(1);
+        selections = selections.transform(|at| at.with_closers(at.closers().saturating_add(1)));
+    }
     Some((Plan::new(splices, selections), stops))
 }
 

@@ -44,6 +44,18 @@ impl Snippet {
         }
     }
 
+    /// Returns whether it is a call such as `f($1)`, with nothing to visit but its parentheses.
+    pub(super) fn is_empty_call(&self) -> bool {
+        let end = self.text.chars().count() as u64;
+        let is_at = |stop: &[Field], q| matches!(stop, [only] if only.at == Span::at(q));
+        self.text.ends_with("()")
+            && match &self.stops[..] {
+                [inside] => is_at(inside, end - 1),
+                [inside, after] => is_at(inside, end - 1) && is_at(after, end),
+                _ => false,
+            }
+    }
+
     /// Expands a snippet. `variable` returns the value of a variable such as `TM_FILENAME`.
     pub(super) fn parse(source: &str, variable: &dyn Fn(&str) -> Option<String>) -> Self {
         let mut parser = Parser {

@@ -26,7 +26,7 @@ pub(in crate::app::overlay::assist) fn paint(
     ws: &Workspace,
     grid: &mut Grid,
     space: &mut Space,
-    is_tab_free: bool,
+    keys: &str,
 ) -> Rect {
     let typed = menu.caret.word(ws);
     let query = Query::new(&typed);
@@ -34,7 +34,7 @@ pub(in crate::app::overlay::assist) fn paint(
     let first = (menu.row().unwrap_or(0) + 1).saturating_sub(height);
     let shown = (first..menu.rows.len()).take(height);
     let rows = Vec::from_iter(shown.map(|index| row(menu, &query, index)));
-    let footer = footer(menu, is_tab_free);
+    let footer = footer(menu, keys);
     space.menu(grid, &origin(menu, ws), &footer, &typed, &rows)
 }
 
@@ -58,7 +58,7 @@ pub(in crate::app::overlay::assist) fn describe(
     sheet: &mut Sheet<'_>,
     (x, y): (u16, u16),
     colours: &TextColours,
-    is_tab_free: bool,
+    keys: &str,
 ) {
     let typed = menu.caret.word(ws);
     let query = Query::new(&typed);
@@ -81,7 +81,7 @@ pub(in crate::app::overlay::assist) fn describe(
         origin: spelled(&origin(menu, ws)),
         text: sheet.spans(&text, sheet.role(&["ui.popup"]), &[], &styles),
         list: Some(list),
-        note: footer(menu, is_tab_free),
+        note: footer(menu, keys),
         ..Dialog::default()
     };
     add_dialog(sheet, "completion", dialog);
@@ -97,11 +97,11 @@ fn row<'a>(menu: &'a Menu, query: &Query, index: usize) -> Row<'a> {
     }
 }
 
-fn footer(menu: &Menu, is_tab_free: bool) -> String {
+/// `keys` are those for a menu without a selected row.
+fn footer(menu: &Menu, keys: &str) -> String {
     match menu.row() {
         Some(row) => format!("{}/{} Enter accepts", row + 1, menu.rows.len()),
-        None if is_tab_free => "Tab accepts, Ctrl-N selects".into(),
-        None => "Ctrl-N selects".into(),
+        None => keys.into(),
     }
 }
 
