@@ -13,8 +13,13 @@ use crate::theme::{Role, Surface};
 const GAP: u16 = 2;
 
 /// Paints fields with their labels, and then a hint, in the row of messages. The field with the
-/// index `active` gets the cursor.
-pub(crate) fn prompt(grid: &mut Grid, fields: &[(&str, FieldView<'_>)], active: usize, hint: &str) {
+/// index `active` gets the cursor. Returns the cells that are left.
+pub(crate) fn prompt(
+    grid: &mut Grid,
+    fields: &[(&str, FieldView<'_>)],
+    active: usize,
+    hint: &str,
+) -> Rect {
     let row = grid.message_row(0);
     grid.fill(row, Role::plain(Surface::Tag));
     let role = Role::plain(Surface::Status);
@@ -32,8 +37,17 @@ pub(crate) fn prompt(grid: &mut Grid, fields: &[(&str, FieldView<'_>)], active: 
         }
     }
 
-    let dim = grid.looks.over(role, "ui.status.hint");
-    grid.words(rest, &spelled(hint), dim);
+    add_hint(grid, rest, hint)
+}
+
+/// Paints a hint in the rest of a prompt's row. Returns the cells that are left.
+pub(crate) fn add_hint(grid: &mut Grid, rest: Rect, hint: &str) -> Rect {
+    let dim = grid
+        .looks
+        .over(Role::plain(Surface::Status), "ui.status.hint");
+    let hint = spelled(hint);
+    grid.words(rest, &hint, dim);
+    rest.indented(width_of(&hint))
 }
 
 /// Paints items in columns beside the row of messages, on at most half of the screen.

@@ -27,8 +27,8 @@ pub(crate) struct Line<'a> {
     /// The index of the field that has the keyboard.
     pub(crate) active: usize,
     pub(crate) hint: &'a str,
-    /// The keys, as a terminal names them after the hint, and as a page offers them.
-    pub(crate) keys: &'a str,
+    /// The keys, as a terminal names them in the cells after the hint, and as a page offers them.
+    pub(crate) keys: &'a dyn Fn(u16) -> String,
     pub(crate) buttons: &'a dyn Fn() -> Vec<Button>,
 }
 
@@ -41,11 +41,13 @@ impl Canvas<'_, '_> {
         };
         match self {
             Self::Cells(grid) if line.fields.is_empty() => {
-                let keys = FieldView::fixed(line.keys, line.keys.len());
+                let keys = (line.keys)(grid.size.width);
+                let keys = FieldView::fixed(&keys, keys.len());
                 overlays::prompt(grid, &[(line.question, keys)], 0, &hint);
             }
             Self::Cells(grid) => {
-                overlays::prompt(grid, line.fields, line.active, &(hint + line.keys));
+                let rest = overlays::prompt(grid, line.fields, line.active, &hint);
+                overlays::add_hint(grid, rest, &(line.keys)(rest.width));
             }
             Self::Page(sheet) => {
                 let mut fields = Vec::new();

@@ -180,16 +180,17 @@ impl Overlay for Prompt {
         let label = if self.is_vim { ":" } else { "" };
         // It has no label, so it would look like an empty status row.
         let is_blank = !self.is_vim && self.field.text().is_empty() && !ws.session.is_acme();
+        let keys = if is_blank {
+            " (command line; Tab: complete, Esc: close)"
+        } else {
+            ""
+        };
         let line = Line {
             question: "",
             fields: &[(label, self.field.view())],
             active: 0,
             hint: &self.hint,
-            keys: if is_blank {
-                " (command line; Tab: complete, Esc: close)"
-            } else {
-                ""
-            },
+            keys: &|_room| keys.into(),
             buttons: &|| answers(&[("Enter", "run"), ("Esc", "cancel")]),
         };
         canvas.line(ws, &line);

@@ -92,6 +92,8 @@ enum Finding {
     NotSearched,
     Match,
     NoMatch,
+    /// The note says what is wrong with the regular expression.
+    Invalid,
 }
 
 #[derive(Debug)]
@@ -321,6 +323,10 @@ impl Search {
                     Finding::NoMatch => {
                         Outcome::Ended(miss(format!("no match for {}", bar.query())))
                     }
+                    Finding::Invalid => Outcome::Ended(miss(format!(
+                        "not searched: {}; for plain text, choose `toggle-regex`",
+                        bar.note
+                    ))),
                 }
             }
         }
@@ -454,6 +460,7 @@ impl Search {
             }
             Err(error) => {
                 bar.note = error.to_string();
+                bar.finding = Finding::Invalid;
                 false
             }
         }

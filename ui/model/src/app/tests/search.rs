@@ -274,3 +274,22 @@ fn cancelled_work_changes_nothing_and_says_so() {
         assert!(world.text_of("/t/f").unwrap() == source[1..], "{script}");
     }
 }
+
+#[test]
+fn an_invalid_pattern_is_not_said_to_have_no_match() {
+    let (world, _) = run("|f(", "key Ctrl-F\nkey Alt-R\ntype f(\nkey Esc");
+    let status = world.status(0);
+    assert!(status.starts_with("not searched: "), "{status}");
+    assert!(status.contains("“Toggle regex search”"), "{status}");
+}
+
+#[test]
+fn the_bar_names_the_key_for_the_replacement_and_cuts_no_hint() {
+    let mut world = World::new(100, 24);
+    world.open("/t/f", "|two");
+    world.input(0, Input::Action(Action::REPLACE));
+    world.act(0, "type two");
+    assert!(world.screen_has("(Tab: next field, Alt-R: regex, Alt-C: case, Alt-W: word)"));
+    world.act(0, "type \\tthe number after one");
+    assert!(world.screen_has("(Enter: replace, Alt-R: regex, Alt-C: case)"));
+}

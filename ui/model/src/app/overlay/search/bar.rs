@@ -4,6 +4,7 @@ use super::fields::SearchField;
 use super::switches::{Switch, Switches};
 use super::{Bar, Stage};
 use crate::app::overlay::canvas::{Canvas, Line, action, answers};
+use crate::app::screen::hotspots::width;
 use crate::app::workspace::Workspace;
 use crate::browser::parts::Button;
 use crate::input::vim::command::Way;
@@ -51,25 +52,31 @@ fn key_of(ws: &Workspace, bar: &Bar, switch: Switch) -> Option<&'static str> {
     })
 }
 
-/// Lists the keys that a terminal shows after the query.
-fn key_hint(ws: &Workspace, bar: &Bar, switches: Switches) -> String {
-    let hint = |switch| {
+/// Lists the keys that a terminal shows after the query, as far as they fit whole in `room` cells.
+fn key_hint(ws: &Workspace, bar: &Bar, switches: Switches, room: u16) -> String {
+    let is_wide = ws.geometry.size.width >= WIDE_SCREEN_WIDTH_MIN;
+    let mut keys = match (&bar.stage, bar.fields.focus) {
+        _ if !bar.is_stepping => Vec::new(),
+        (Stage::Replace, SearchField::Query) => vec![("Tab", "next field")],
+        (Stage::Replace, SearchField::Replacement) => vec![("Enter", "replace")],
+        _ if is_wide => vec![("Enter", "next"), ("Shift-F3", "previous")],
+        _ => vec![("Enter", "next")],
+    };
+    for switch in Switch::ALL {
         let returns_to_text = switch == Switch::Regex && switches.has(switch);
         let name = if returns_to_text {
             "text"
         } else {
             switch.name()
         };
-        Some(format!("{}: {name}, ", key_of(ws, bar, switch)?))
-    };
-    let hints = String::from_iter(Switch::ALL.into_iter().filter_map(hint));
-    let is_wide = ws.geometry.size.width >= WIDE_SCREEN_WIDTH_MIN;
-    let next = match bar.stage {
-        Stage::Find if bar.is_stepping && is_wide => "Enter: next, Shift-F3: previous, ",
-        Stage::Find if bar.is_stepping => "Enter: next, ",
-        _ => "",
-    };
-    format!("   ({next}{hints}Esc: close)")
+        keys.extend(key_of(ws, bar, switch).map(|key| (key, name)));
+    }
+    keys.push(("Esc", "close"));
+
+    let named = Vec::from_iter(keys.iter().map(|(key, name)| format!("{key}: {name}")));
+    let counts = (1..=named.len()).rev();
+    let mut hints = counts.map(|count| format!("   ({})", named[..count].join(", ")));
+    hints.find(|hint| width(hint) <= room).unwrap_or_default()
 }
 
 pub(super) fn paint(ws: &Workspace, bar: &Bar, switches: Switches, canvas: &mut Canvas<'_, '_>) {
@@ -93,11 +100,15 @@ pub(super) fn paint(ws: &Workspace, bar: &Bar, switches: Switches, canvas: &mut 
     let warning = warning.map_or(String::new(), |text| format!("   {text}"));
     let note = format!("   {}{warning}", bar.note);
 
-    let (field_count, hint, keys) = match bar.stage {
-        Stage::Find => (1, note, key_hint(ws, bar, switches)),
-        Stage::Replace => (2, note, key_hint(ws, bar, switches)),
-        Stage::Confirm(_) => (0, warning, key_footer(&CONFIRMATIONS, ": ") + " "),
-        Stage::Motion { .. } => (1, note, String::new()),
+    let (field_count, hint) = match bar.stage {
+        Stage::Find | Stage::Motion { .. } => (1, note),
+        Stage::Replace => (2, note),
+        Stage::Confirm(_) => (0, warning),
+    };
+    let keys = |room| match bar.stage {
+        Stage::Find | Stage::Replace => key_hint(ws, bar, switches, room),
+        Stage::Confirm(_) => key_footer(&CONFIRMATIONS, ": ") + " ",
+        Stage::Motion { .. } => String::new(),
     };
     let line = Line {
         question: &label,
