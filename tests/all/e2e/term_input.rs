@@ -187,5 +187,7 @@ fn a_selection_in_the_projects_terminal_says_how_to_copy_it() {
     let mut pty = Pty::apex(&home, &["."]);
     pty.keys("\x1b$echo $((1230 + 4))\r");
     pty.sweep(Button::B1, "1234");
-    pty.wait_for("to copy, choose “Copy” (");
+    pty.wait_for("Ctrl-C copies the selection");
+    pty.keys("\x03");
+    pty.wait_for("copied 4 characters");
 }

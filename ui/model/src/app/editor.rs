@@ -31,6 +31,7 @@ use self::clipboard::Clipboard;
 use self::history::{History, Step};
 use super::failure::{Failure, Result, fail, miss};
 use super::intent::Intent;
+use super::terminal;
 use super::windows::scroll::{Reveal, reveal};
 use super::workspace::Workspace;
 use super::workspace::kind::WindowKind;
@@ -156,6 +157,7 @@ impl Editor {
         };
         if let Some(clip) = copied {
             clipboard.copy(clip, &mut ws.effects);
+            terminal::copy::conclude(ws, view, clipboard.text());
         }
         let Some(planned) = planned else {
             return Ok(None);

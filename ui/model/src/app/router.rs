@@ -231,6 +231,10 @@ impl Router {
                 .extend(input.mouse_kind().is_none().then(|| input.clone()));
             return Ok(());
         }
+        if self.copies_from_terminal(ws, input) {
+            let intent = focused_edit(ws, Edit::Copy)?;
+            return self.route(ws, intent);
+        }
         if self.bindings.is_in_sequence() {
             // The popup of next keys.
             self.overlays.pop();
@@ -325,6 +329,19 @@ impl Router {
             (_, Some(input)) => self.macros.record(ws, Step::Input(input), view),
         }
         result
+    }
+
+    /// Returns whether an input is Ctrl-C straight after the mouse has selected a terminal's text.
+    /// An interrupt by mistake can end a long job, whereas a copy by mistake costs one more key.
+    fn copies_from_terminal(&self, ws: &mut Workspace, input: &Input) -> bool {
+        if input.is_pointer_motion() {
+            return false;
+        }
+
+        let is_possible = terminal::copies_on_ctrl_c(ws) && !self.overlays.has_keyboard();
+        ws.just_selected = None;
+        is_possible
+            && matches!(self.peek(ws, input.clone()), Some(Input::Key(key)) if key.is_ctrl('c'))
     }
 
     /// Returns whether an input is part of Ctrl-\ Ctrl-N in a terminal. The program gets Ctrl-\
@@ -626,7 +643,9 @@ impl Router {
             let receiver = accidents::receiver_of(ws, raw);
             ws.double_clicks.claim(receiver);
         }
+        let selected = terminal::selection(ws);
         let intent = self.pointer.handle(ws, mouse)?;
+        terminal::note_selection(ws, selected);
         if intent.is_none() && self.pointer.is_idle() {
             self.help.on_mouse(ws, &self.bindings, mouse)?;
         }

@@ -292,6 +292,30 @@ pub(super) fn has_focus(ws: &Workspace) -> bool {
         && ws.focus.is_some_and(|view| program(ws, view).is_some())
 }
 
+/// Returns the selection in the terminal whose program has the keys, unless it is empty.
+pub(super) fn selection(ws: &Workspace) -> Option<(ViewId, Span)> {
+    if !has_focus(ws) {
+        return None;
+    }
+    let view = ws.focus?;
+    let dot = ws.dot(view);
+    (!dot.is_empty()).then_some((view, dot))
+}
+
+/// Lets the next Ctrl-C copy, if the mouse has changed the [`selection`] from `before`.
+pub(super) fn note_selection(ws: &mut Workspace, before: Option<(ViewId, Span)>) {
+    let now = selection(ws);
+    if now != before && !ws.session.is_acme() {
+        ws.just_selected = now.map(|(view, _)| view);
+    }
+}
+
+/// Returns whether Ctrl-C copies instead of going to the program. Only the user's inputs decide
+/// that, so output that removes the selection cannot turn a copy into an interrupt.
+pub(super) fn copies_on_ctrl_c(ws: &Workspace) -> bool {
+    has_focus(ws) && ws.just_selected == ws.focus
+}
+
 /// Scrolls to the next or previous shell prompt.
 pub(super) fn go_to_prompt(ws: &mut Workspace, view: ViewId, is_down: bool) -> Result {
     let Some((_, term)) = ws.terminal(view) else {

@@ -95,6 +95,7 @@ pub(super) struct Home {
 /// A passing state that a message is about.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Topic {
+    HungTool,
     LeaseRequest,
     Offline,
     /// It quotes a program's output, which is shown as it is.
@@ -144,6 +145,8 @@ pub(super) struct Workspace {
     pub(super) pointed: Option<ViewId>,
     /// The terminal view that is in copy mode.
     pub(super) copying: Option<ViewId>,
+    /// The terminal view in which the mouse has made a selection, until the next key or click.
+    pub(super) just_selected: Option<ViewId>,
     /// Whether this UI has vim keys, if it does not follow the session's setting.
     pub(super) own_vim_keys: Option<bool>,
     /// The name of the session's machine, if this UI reaches it over ssh.
@@ -209,6 +212,7 @@ impl Workspace {
             typing_guard: TypingGuard::default(),
             pointed: None,
             copying: None,
+            just_selected: None,
             scrolled_back: BTreeSet::new(),
             lefts: BTreeMap::new(),
             own_vim_keys: None,

@@ -7,7 +7,7 @@ use crate::app::editor::clipboard::Clipboard;
 use crate::app::failure::{Result, miss};
 use crate::app::overlay::canvas::Canvas;
 use crate::app::overlay::{Context, Overlay, Presence, Response};
-use crate::app::terminal::copy::{is_active, leave};
+use crate::app::terminal::copy::{conclude, is_active, leave};
 use crate::app::workspace::Workspace;
 use crate::input::vim::table;
 use crate::input::{Action, Edit, Input, Motion, ViFunction};
@@ -58,6 +58,7 @@ impl CopyMode {
             (Edit::Copy | Edit::Newline, _) | (_, Some('y')) => {
                 if !ws.dot(view).is_empty() {
                     clipboard.copy(ws.selection_text(view), &mut ws.effects);
+                    conclude(ws, view, clipboard.text());
                 }
                 Some(leave(ws, view))
             }

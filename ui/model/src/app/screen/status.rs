@@ -203,8 +203,10 @@ fn selection_count(ws: &Workspace) -> Option<String> {
 fn focus_status(ws: &Workspace, advisor: &mut Advisor<'_>) -> Option<String> {
     let view = ws.focus.filter(|_| !ws.session.is_viewer())?;
     if let Some((_, term)) = ws.terminal(view) {
-        let has_selection = || !ws.selections(view).primary().is_empty();
-        if ws.has_panes() && terminal::has_focus(ws) && has_selection() {
+        if terminal::copies_on_ctrl_c(ws) {
+            return Some("Ctrl-C copies the selection; a second Ctrl-C interrupts".into());
+        }
+        if ws.has_panes() && terminal::selection(ws).is_some() {
             return Some(advisor.reword("Ctrl-C would interrupt; to copy, choose `Snarf`"));
         }
 

@@ -1,4 +1,5 @@
-//! The state of copy mode, in which a terminal's keys move through its output.
+//! Copying from a terminal: the state of copy mode, in which keys move through its output, and the
+//! end of a copy.
 
 use apex_replica::ids::ViewId;
 use apex_replica::text::Span;
@@ -18,4 +19,17 @@ pub(crate) fn leave(ws: &mut Workspace, view: ViewId) -> Input {
     ws.scrolled_back.remove(&view);
     ws.set_dot(view, Span::at(ws.end_of(view)));
     Input::Edit(Edit::Escape)
+}
+
+/// Confirms a copy from a terminal, where Ctrl-C has two meanings, and drops the selection.
+pub(crate) fn conclude(ws: &mut Workspace, view: ViewId, text: &str) {
+    if ws.terminal(view).is_none() || ws.session.is_acme() {
+        return;
+    }
+
+    match text.chars().count() {
+        1 => ws.info("copied 1 character"),
+        count => ws.info(format!("copied {count} characters")),
+    }
+    ws.set_dot(view, Span::at(ws.dot(view).q1));
 }

@@ -380,6 +380,33 @@ fn every_way_of_copying_keeps_the_tabs() {
 }
 
 #[test]
+fn ctrl_c_copies_only_as_the_first_key_after_the_mouse_has_selected() {
+    for (is_acme, keys, copied, sent) in [
+        (false, "Ctrl-C", "abc", ""),
+        (false, "Ctrl-C Ctrl-C", "abc", "\x03"),
+        (false, "x Ctrl-C", "", "x\x03"),
+        (false, "Ctrl-] Ctrl-C", "", "\x03"),
+        (false, "Ctrl-] E y", "abc", ""),
+        (true, "Ctrl-C", "", "\x03"),
+    ] {
+        let mut rig = Rig::new("/bin/bash");
+        if is_acme {
+            rig.world.use_acme_preset();
+        }
+        rig.print(vec![vec![plain("abc def")]]);
+        let MouseReport { x, y, .. } = rig.pointer(None);
+        rig.world.act(0, &format!("b1 @{x},{y}\nb1 @{x},{y}"));
+        assert_eq!(rig.world.screen_has("Ctrl-C copies"), !is_acme);
+
+        rig.world.keys(keys);
+        assert_eq!(rig.world.uis[0].copied, copied, "{keys}");
+        assert_eq!(rig.input(rig.term), sent, "{keys}");
+        let is_confirmed = rig.world.screen_has("copied 3 characters");
+        assert_eq!(is_confirmed, sent.is_empty(), "{keys}");
+    }
+}
+
+#[test]
 fn the_place_of_next_error_ends_when_the_screen_is_cleared() {
     // `clear` erases the lines, and Ctrl-L scrolls them off the screen.
     let erase = TermOp::Rows {
