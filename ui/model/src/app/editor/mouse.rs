@@ -16,7 +16,7 @@ use apex_replica::text::Span;
 use super::clipboard;
 use crate::app::failure::{Failure, Result, miss};
 use crate::app::intent::{self, Intent};
-use crate::app::workspace::double_clicks::{DOUBLE_CLICK_MS, Receiver};
+use crate::app::workspace::double_clicks::DOUBLE_CLICK_MS;
 use crate::app::workspace::kind::WindowKind;
 
 use crate::app::part::Part;
@@ -384,17 +384,12 @@ impl Pointer {
         }
     }
 
-    /// Returns whether the button ends a click on an entry of a listing, without a drag.
+    /// Returns whether the button ends a double click in a directory listing, without a drag.
     fn opens_entry(&self, ws: &Workspace, view: ViewId) -> bool {
-        let Some((click, buffer)) = self.last_click.as_ref().zip(ws.buffer(view)) else {
-            return false;
-        };
-        // A click after a name only places the cursor, as for editing the listing.
-        let is_on_name = buffer.text().char_at(click.at).is_some_and(|c| c != '\n');
+        let is_double = |click: &Click| click.count == 2 && click.selected == ws.dot(view);
         !ws.session.is_acme()
             && intent::is_listing(ws, view)
-            && click.selected == ws.dot(view)
-            && (is_on_name || click.count == 2)
+            && self.last_click.as_ref().is_some_and(is_double)
     }
 
     fn release(&mut self, ws: &mut Workspace, mouse: Mouse) -> Result<Option<Intent>> {
@@ -407,8 +402,6 @@ impl Pointer {
                 ..
             } if self.opens_entry(ws, view) => {
                 self.last_click = None;
-                // The second half of a double click would hit whatever has opened.
-                ws.double_clicks.claim(Receiver::Button);
                 return Ok(Some(intent::open_entry(ws, view)));
             }
             Gesture::Sweep {

@@ -108,17 +108,13 @@ fn ctrl_click_opens_an_entry_of_a_listing() {
 }
 
 #[test]
-fn a_click_opens_an_entry_of_a_listing_and_a_double_click_does_no_more() {
+fn a_double_click_opens_an_entry_of_a_listing() {
     let mut world = World::new(80, 24);
     world.disk.insert("/t/a.txt".into(), "text".into());
 
-    let (x, y) = world.find(0, "a.txt");
-    let place = format!("@{},{y}", x + 4);
-
-    for _click in 0..2 {
-        world.act(0, &format!("press1 {place}\nrelease1 {place}"));
-        let ws = &world.uis[0].app.ws;
-        assert_eq!(world.shown(0, ws.focus.unwrap()), "|text");
+    for is_second in [false, true] {
+        world.point(&[(DOWN, "a.txt", false), (UP, "a.txt", false)]);
+        assert_eq!(world.text_of("/t/a.txt").is_some(), is_second);
     }
 }
 
