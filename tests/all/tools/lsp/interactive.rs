@@ -373,7 +373,7 @@ fn a_hung_server_is_reported_and_its_late_answer_is_not_followed() {
     );
     ui.keys(F12);
     wait_text(DEFINITION, || received(home));
-    ui.wait_for("lsp is not responding; its command Def");
+    ui.wait_for("“Go to definition” is still working");
     // Shift-F2 acknowledges that the definition was not reached.
     ui.keys("\x1b[1;2Qstill typing ");
     ui.wait_for("still typing one");

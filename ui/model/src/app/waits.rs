@@ -72,11 +72,7 @@ pub(super) const TABLE: &[Wait<Router>] = &[
         ..Wait::PLAIN
     },
     Wait {
-        reason: |ui| {
-            ui.running
-                .call()
-                .map_or("the tool", |call| call.command.name())
-        },
+        reason: |ui| ui.running.call().map_or("the tool", |call| &call.label),
         holds: |ui, _, _| ui.running.wait(&ui.commands.engine) == Some(Awaited::Tool),
         target: target_of_commands,
         cancel: |ui, ws| {

@@ -56,7 +56,7 @@ pub(super) fn notices(catalog: &Catalog) -> impl Iterator<Item = PackageNotice> 
         let text = match &progress {
             Progress::Ready => return None,
             Progress::Installing(step) => {
-                format!("{name}: {step}; `Tools -disable {name}` cancels")
+                format!("{name}: {step}; `Tools -disable {name}` can cancel it")
             }
             Progress::Installed => format!("{name} is ready"),
             Progress::Failed(why) => format!("{name}: {}", with_remedy(name, why)),

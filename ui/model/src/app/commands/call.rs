@@ -7,6 +7,7 @@
 
 use std::collections::VecDeque;
 
+use apex_config::actions::has_rows;
 use apex_replica::ids::{AttachmentId, BufferId, GroupId, Millis, ProposalId, RequestId, ViewId};
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::{AttachmentKind, BufferKind, Exec};
@@ -21,6 +22,7 @@ use apex_replica::timeouts::Deadline;
 
 use crate::app::bindings::Bindings;
 use crate::app::bindings::tool_keymaps::is_typing_key;
+use crate::app::table::Row;
 use crate::app::target::Target;
 use crate::app::tools::{self, ToolCommand, channel};
 use crate::app::workspace::Workspace;
@@ -33,6 +35,8 @@ const SILENCE_MS: u64 = 5000;
 pub(crate) struct Call {
     pub(crate) tool: AttachmentId,
     pub(crate) command: ToolCommand,
+    /// What messages call it.
+    pub(crate) label: String,
     pub(crate) if_hung: IfHung,
     pub(crate) keys_target: Target,
     pub(crate) jumps: bool,
@@ -44,6 +48,8 @@ pub(crate) struct Call {
     /// The file that a jump has to leave or move in, until the tool has asked for that.
     pub(super) departure: Option<ViewId>,
     pub(super) progress: Progress,
+    /// Whether keys have stopped waiting because it was silent, and it has taken no step since.
+    pub(super) is_overdue: bool,
     pub(crate) request: RequestId,
     /// Each with the proposal that it waits for.
     steps: VecDeque<(Option<ProposalId>, Step)>,
@@ -131,12 +137,14 @@ impl Call {
                 _ => command.target(ws),
             },
             jumps: command.jumps(ws),
+            label: label(ws, bindings, &command),
             command,
             if_hung,
             body,
             before,
             departure,
             progress: Progress::Sent,
+            is_overdue: false,
             request,
             steps: VecDeque::new(),
             reached: None,
@@ -246,6 +254,7 @@ impl Call {
         if is_behind || is_unseen {
             return None;
         }
+        self.is_overdue = false;
         if *step == Step::Finish {
             self.progress = Progress::Finished;
         }
@@ -274,6 +283,25 @@ impl Call {
         };
         self.undo = Undo::Group(group);
         Some((view, group))
+    }
+}
+
+/// Names a command as the menu does. A tool that has no rows is known by its commands' names.
+pub(super) fn label(ws: &Workspace, bindings: &Bindings, command: &ToolCommand) -> String {
+    if ws.session.is_acme() || !has_rows(ws.state().meta(), &command.tool) {
+        return command.name().into();
+    }
+
+    let starts_line = |row: &&Row| {
+        let rest = command.line.strip_prefix(row.name());
+        row.tool == command.tool
+            && rest.is_some_and(|rest| rest.is_empty() || rest.starts_with(' '))
+    };
+    // Of equally long rows, the first is the main one.
+    let rows = bindings.table(ws).rows().iter().rev().filter(starts_line);
+    match rows.max_by_key(|row| row.name().len()) {
+        Some(row) => row.quoted_label(),
+        None => command.name().into(),
     }
 }
 

@@ -114,7 +114,7 @@ impl Calls<'_> {
             if row.interest == Interest::Awaited
                 && row.command.strands_keys(!self.keys.gate.is_empty())
             {
-                let cause = format!("{} was interrupted", row.command.command.name());
+                let cause = format!("{} was interrupted", row.command.label);
                 let dialog = self.keys.overlays.dialogs.target(ws, &self.keys.gate.queue);
                 self.keys.overlays.dialogs.stop_waiting(ws);
 
@@ -157,7 +157,7 @@ impl Calls<'_> {
             self.keys.overlays.protected.asking.has_command() && !self.keys.gate.has_presses();
 
         if has_stayed && !has_successor && !is_postponed {
-            let cause = format!("{} found no place to go to", call.command.name());
+            let cause = format!("{} found no place to go to", call.label);
             let target = call.keys_target.clone();
             let keys = &mut self.keys;
             keys.gate.note_missed_jump(ws, target.clone(), &cause);

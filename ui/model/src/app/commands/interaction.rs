@@ -35,6 +35,8 @@ pub(crate) enum Outcome {
     Used,
     Passed,
     Failed,
+    /// The tool has been silent for too long.
+    Overdue,
     /// The tool or the link has stopped. The command may or may not take effect.
     Interrupted,
 }

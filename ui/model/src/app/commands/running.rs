@@ -169,6 +169,12 @@ impl Running {
             .is_some_and(|call| call.progress == Progress::Hung)
     }
 
+    /// Returns the latest command that is taking too long for keys to wait.
+    pub(crate) fn overdue_call(&self) -> Option<&Call> {
+        let mut calls = self.calls.iter().map(|row| &row.command);
+        calls.rfind(|call| call.is_overdue)
+    }
+
     /// Returns whether a tool is still working on the user's last input, perhaps in the background.
     pub(crate) fn has_current_call(&self) -> bool {
         let mut calls = self.calls.iter();
@@ -201,8 +207,8 @@ impl Running {
                 return true;
             }
             row.interest = Interest::Abandoned;
-            // Its end gives a hung tool its keys back.
-            matches!(row.command.if_hung, IfHung::Type(Some(_)))
+            // Its end gives a hung tool its keys back, or takes the command off the status row.
+            matches!(row.command.if_hung, IfHung::Type(Some(_))) || row.command.is_overdue
         });
     }
 
@@ -220,6 +226,7 @@ impl Running {
         if let Some(row) = released.rfind(|row| row.command.tool == tool) {
             row.interest = Interest::Awaited;
             row.command.progress = Progress::SilentSince(now);
+            row.command.is_overdue = false;
             // The key that opened the dialog has had its effect.
             if let IfHung::Type(key) = &mut row.command.if_hung {
                 *key = None;
@@ -251,8 +258,9 @@ impl Running {
             return None;
         }
         row.interest = Interest::Released;
+        row.command.is_overdue = true;
         if let Some(latest) = &mut self.interaction {
-            latest.outcome = Outcome::Failed;
+            latest.outcome = Outcome::Overdue;
         }
         Some(&row.command)
     }

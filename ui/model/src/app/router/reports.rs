@@ -57,7 +57,7 @@ impl Router {
         }
         let overdue = self.overdue.warning(ws, &self.commands.engine);
         let is_alarm = overdue.is_some();
-        let command = self.running.call().map(|call| call.command.name());
+        let command = self.running.call().map(|call| &call.label);
         let wait = self.wait(ws, None);
         let shown =
             wait.filter(|wait| wait.manner != Manner::Computing && self.gate.is_announced(ws.now));
@@ -111,6 +111,13 @@ impl Router {
         });
         let hung = self.bindings.tools.hung.first();
         let hung = hung.map(|tool| format!("{} is hung", tools::name(ws, *tool)));
+        // An open dialog may be the command's answer.
+        let delay = match self.running.overdue_call() {
+            Some(call) if hung.is_none() && !self.overlays.dialogs.is_open() => {
+                Some(format!("{} is still working", call.label))
+            }
+            _ => hung,
+        };
         let is_block = self.vim.selected_shape() == Some(Shape::Block);
         let hint = awaited::hint(ws, &self.bindings, advisor)
             .or_else(|| self.media.hint(ws))
@@ -146,7 +153,7 @@ impl Router {
             .chain(self.vim.recording().as_deref())
             .chain(self.vim.departure_hint())
             .chain(marked.as_deref())
-            .chain(hung.as_deref())
+            .chain(delay.as_deref())
             .chain(unrecorded.as_deref())
             .chain(presence::summary(ws, ws.message.text.is_empty()).as_deref())
             .chain(is_read_only.then_some("read-only"))

@@ -13,7 +13,7 @@ use crate::app::intent::Intent;
 use crate::app::presence::follow;
 use crate::app::tools::ToolCommand;
 use crate::app::windows::scroll::{Reveal, reveal};
-use crate::app::workspace::Workspace;
+use crate::app::workspace::{Topic, Workspace};
 use crate::input::Input;
 
 impl Router {
@@ -57,9 +57,7 @@ impl Router {
             ws.causes.keyboard.note_answer();
         }
         let Some((index, step)) = self.running.next_step(ws) else {
-            if let Some(print) = self.calls().report_hung(ws) {
-                self.call_engine(ws, |engine, env| engine.start(env, print));
-            }
+            self.calls().release_hung(ws);
             return false;
         };
         let is_played = self.running.calls[index].is_played;
@@ -68,6 +66,9 @@ impl Router {
         let row = &mut self.running.calls[index];
         let call = &mut row.command;
         self.bindings.tools.hung.retain(|tool| *tool != call.tool);
+        if self.bindings.tools.hung.is_empty() {
+            ws.end_topic(Topic::HungTool);
+        }
         if matches!(row.interest, Interest::Abandoned | Interest::Following) {
             return true;
         }
@@ -86,7 +87,7 @@ impl Router {
         match (step, target) {
             (Step::Fail, _) => {
                 if call.jumps && row.interest == Interest::Awaited && !call.command.is_motion(ws) {
-                    let cause = format!("{} failed", call.command.name());
+                    let cause = format!("{} failed", call.label);
                     self.gate.refuse_if_typed_ahead(
                         ws,
                         &self.bindings.keymap,

@@ -123,6 +123,8 @@ impl<'a> Advisor<'a> {
             "History since" => "project-history",
             "History timeline" => "project-timeline",
             "History mark NAME" => "mark-history",
+            // The list of tools has this step for each of them.
+            line if line.starts_with("Tools -disable ") => "Tools",
             // An action such as `find` shares its name with a program.
             word if word.chars().all(char::is_lowercase) => return None,
             name => name,
@@ -133,10 +135,10 @@ impl<'a> Advisor<'a> {
 
     /// Returns the label of a row in quotation marks, with its keys.
     pub(crate) fn label(&self, row: &Row) -> String {
-        let label = row.label().trim_end_matches('…');
+        let label = row.quoted_label();
         match self.bindings.key_for(self.ws, &row.input) {
-            Some(keys) if !self.ws.geometry.is_browser => format!("“{label}” ({keys})"),
-            _ => format!("“{label}”"),
+            Some(keys) if !self.ws.geometry.is_browser => format!("{label} ({keys})"),
+            _ => label,
         }
     }
 

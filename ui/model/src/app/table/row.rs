@@ -43,6 +43,11 @@ impl Row {
         &self.listing.label
     }
 
+    /// Returns the label as it appears in a message.
+    pub(crate) fn quoted_label(&self) -> String {
+        format!("“{}”", self.label().trim_end_matches('…'))
+    }
+
     /// Returns the keys under which the menu shows it. A row without a heading is not shown.
     pub(crate) fn path(&self) -> Option<&[char]> {
         let first = self.listing.menu.first()?;

@@ -9,7 +9,7 @@ use apex_replica::text::Span;
 use super::Calls;
 use crate::app::bindings::Keyboard;
 use crate::app::bindings::tool_keymaps::Offer;
-use crate::app::commands::call::IfHung;
+use crate::app::commands::call::{IfHung, label};
 use crate::app::commands::interaction::{Interaction, Outcome, locate};
 use crate::app::commands::running::Interest;
 use crate::app::failure::{Result, fail};
@@ -223,7 +223,7 @@ impl Calls<'_> {
     }
 
     fn end_interaction(&mut self, ws: &mut Workspace, latest: Interaction) {
-        let name = latest.command.name();
+        let name = label(ws, self.keys.bindings, &latest.command);
         match (latest.outcome, latest.offer) {
             (Outcome::Passed, Some(offer)) if ws.focus == latest.focus => {
                 // A macro repeats the key's usual meaning, outside the mode.
@@ -268,6 +268,7 @@ impl Calls<'_> {
                 let cause = ws.unseen_error().cloned().unwrap_or_else(|| match outcome {
                     Outcome::Used => format!("{name} found no target"),
                     Outcome::Failed => format!("{name} failed"),
+                    Outcome::Overdue => format!("{name} has not answered"),
                     Outcome::Passed | Outcome::Interrupted => format!("{name} was interrupted"),
                 });
                 self.keys.gate.refuse(ws, ws.target(), &cause);

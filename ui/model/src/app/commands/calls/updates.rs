@@ -13,7 +13,7 @@ use crate::app::overlay::assist::popup::Popup;
 use crate::app::overlay::protected::question::Question;
 use crate::app::overlay::stack::Overlays;
 use crate::app::tools;
-use crate::app::workspace::Workspace;
+use crate::app::workspace::{Topic, Workspace};
 
 impl Calls<'_> {
     /// Follows up on the end of a tool's command. Returns the command to run next.
@@ -145,29 +145,29 @@ impl Calls<'_> {
         overlays.dialogs.disconnect(ws, stopped);
     }
 
-    /// Ends the wait for a hung tool with an error. Returns a command that keeps it on the screen.
-    pub(crate) fn report_hung(&mut self, ws: &mut Workspace) -> Option<Invocation> {
-        let call = self.running.take_hung(ws, self.keys.gate.has_presses())?;
+    /// Ends the wait for a tool that has been silent for too long. Its command may only be slow,
+    /// so that is an error only if something is given up.
+    pub(crate) fn release_hung(&mut self, ws: &mut Workspace) {
         let gate = &mut self.keys.gate;
-        let cause = format!("the tool {} is not responding", call.command.tool);
+        let Some(call) = self.running.take_hung(ws, gate.has_presses()) else {
+            return;
+        };
+        let had_steps = gate.queue.has_steps();
         gate.queue.drop_steps();
-        match call.if_hung {
-            IfHung::Type(Some(key)) => {
-                ws.error(&format!("{cause}; its keys are off until it does"));
-                self.keys.bindings.tools.hung.push(call.tool);
-                gate.queue.cause(vec![key.into()]);
-            }
-            _ => {
-                let name = call.command.name();
-                let text = format!("{cause}; its command {name} continues in the background");
-                ws.error(&text);
-                // The keys that have waited can replace the message before it is painted.
-                if !gate.is_empty() {
-                    let directory = ws.directory(ws.command_view());
-                    return Some(Invocation::Print { directory, text });
-                }
-            }
+
+        if let IfHung::Type(Some(key)) = call.if_hung {
+            let tool = &call.command.tool;
+            ws.error(&format!(
+                "the tool {tool} is not responding; its keys are off until it does"
+            ));
+            ws.topic = Some(Topic::HungTool);
+            self.keys.bindings.tools.hung.push(call.tool);
+            gate.queue.cause(vec![key.into()]);
+        } else if had_steps {
+            let label = &call.label;
+            ws.error(&format!(
+                "the steps after {label} were skipped, because it took too long"
+            ));
         }
-        None
     }
 }

@@ -23,6 +23,10 @@ fn advice_has_the_labels_and_keys_of_the_menu() {
             "no; use “Save and overwrite” (Ctrl-K F O)",
         ),
         ("exited; choose `Del`", "exited; choose “Close” (Ctrl-K c)"),
+        (
+            "go: 1%; `Tools -disable go` can",
+            "go: 1%; “Tools and extensions” (Ctrl-K , t) can",
+        ),
         ("no; `Put NAME` helps", "no; “Save as” (Ctrl-K F a) helps"),
         (
             "git: no; `x` or `Stage`",
