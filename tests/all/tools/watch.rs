@@ -66,9 +66,13 @@ fn a_daemon_restart_leaves_no_old_attachment_and_no_old_words() {
 #[test]
 fn the_window_of_a_directory_follows_it_and_keeps_what_is_typed_there() {
     let home = Home::new();
-    let files = home.files();
-    let path = home.file("b.txt", b"");
-    let mut pty = Pty::apex(&home, &[text(&files)]);
+    // The first screen covers the project's own listing.
+    let files = home.files().join("sub");
+    fs::create_dir(&files).unwrap();
+    let path = home.file("sub/b.txt", b"");
+    let mut pty = Pty::apex(&home, &[]);
+    pty.click(Button::B1, pty.wait_for("sub/"));
+    pty.wait_tag("sub/");
     home.add_tool("watch");
     home.wait_tool("watch", |tool| tool["state"] == "running");
     pty.wait_for("b.txt");
