@@ -123,7 +123,9 @@ fn the_completer_inserts_the_common_prefix() {
 #[test]
 fn overlays_take_input_from_the_top_and_paint_in_order() {
     let mut overlays = Overlays::default();
-    let ((ws, _), (mut acted_on, _)) = (workspace("|"), workspace("|"));
+    let (mut ws, _) = workspace("|");
+    ws.geometry.size.width = 12;
+    let (mut acted_on, _) = workspace("|");
     let mut cx = Context {
         ws: &mut acted_on,
         editor: &mut Default::default(),
@@ -146,7 +148,7 @@ fn overlays_take_input_from_the_top_and_paint_in_order() {
             .join(" ")
     };
     overlays.push(Prompt::with_text(&History::default(), ""));
-    overlays.suggest("", &["alpha", "beta", "gamma"].map(String::from), 12);
+    overlays.suggest(&ws, "", &["alpha", "beta", "gamma"].map(String::from));
     assert_eq!(painted(&overlays), "(command l alpha and 2 more");
     press(&mut overlays, Input::typed('b'));
     assert_eq!(painted(&overlays), "b");

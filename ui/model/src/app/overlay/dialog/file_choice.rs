@@ -33,7 +33,7 @@ pub(super) fn lead_outside(ws: &Workspace, bindings: &Bindings, picker: &mut Pic
         && let Some(switching) = label("projects")
     {
         // The menu does not open from a picker.
-        picker.advice = format!("Esc, then {adding} or {switching}");
+        picker.advice = format!("Esc, then {adding} / {switching}");
     }
 }
 

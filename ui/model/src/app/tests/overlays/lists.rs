@@ -56,7 +56,7 @@ fn a_file_picker_without_a_match_names_the_ways_to_another_project() {
     let mut rig = Rig::pick_file();
     assert!(!rig.shows("Switch project"));
     rig.act("type shell");
-    assert!(rig.shows("“Add folder to project” (Ctrl-K F +) or “Switch project” (Ctrl-K P)"));
+    assert!(rig.shows("“Add folder to project” (Ctrl-K F +) / “Switch project” (Ctrl-K P)"));
 }
 
 #[test]
