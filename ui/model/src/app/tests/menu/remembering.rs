@@ -77,11 +77,13 @@ fn recent_files_follow_a_rename() {
 }
 
 #[test]
-fn the_first_screen_has_a_tab_only_while_it_is_shown() {
+fn the_projects_listing_has_a_tab_only_while_it_can_be_seen() {
     let mut world = project(80, 24, &["a"]);
     home::set(&mut world.uis[0].app.ws, "/t", "/t");
     world.keys("Right");
     assert_eq!(screen(&world, 0)[0], " t  a");
     world.keys("Alt-D");
+    assert_eq!(screen(&world, 0)[0], " t");
+    world.keys("x");
     assert_eq!(screen(&world, 0)[0], " t  t/");
 }
