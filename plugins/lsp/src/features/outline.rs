@@ -180,6 +180,8 @@ fn is_anonymous(symbol: &Symbol) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use lsp_types::Position;
+
     use serde_json::{Value, from_value, json};
 
     use super::*;

@@ -287,7 +287,7 @@ fn an_invalid_pattern_is_not_said_to_have_no_match() {
 fn the_bar_names_the_key_for_the_replacement_and_cuts_no_hint() {
     let mut world = World::new(100, 24);
     world.open("/t/f", "|two");
-    world.input(0, Input::Action(Action::REPLACE));
+    world.input(0, Input::action("replace"));
     world.act(0, "type two");
     assert!(world.screen_has("(Tab: next field, Alt-R: regex, Alt-C: case, Alt-W: word)"));
     world.act(0, "type \\tthe number after one");

@@ -386,7 +386,7 @@ fn ctrl_c_copies_only_as_the_first_key_after_the_mouse_has_selected() {
         (false, "Ctrl-C Ctrl-C", "abc", "\x03"),
         (false, "x Ctrl-C", "", "x\x03"),
         (false, "Ctrl-] Ctrl-C", "", "\x03"),
-        (false, "Ctrl-] E y", "abc", ""),
+        (false, "Ctrl-] Shift-E y", "abc", ""),
         (true, "Ctrl-C", "", "\x03"),
     ] {
         let mut rig = Rig::new("/bin/bash");

@@ -490,6 +490,31 @@ fn a_slow_link_does_not_use_up_the_wait() {
 }
 
 #[test]
+fn a_slow_command_is_shown_by_its_label_until_it_ends() {
+    for (is_acme, label) in [(false, "“Go ahead”"), (true, "Go")] {
+        let mut rig = Rig::new("|");
+        let manifest = r#"actions = [{ run = "Go", label = "Go ahead…" }]"#
+            .parse()
+            .unwrap();
+        let rows = apex_config::actions::rows_of(&manifest);
+        rig.world
+            .describe("t", |card| card.actions = rows.as_deref());
+        if is_acme {
+            rig.world.use_acme_preset();
+        }
+
+        rig.keys("F12 x");
+        rig.world.pass(1000);
+        assert!(rig.world.screen_has(&format!("keys wait for {label};")));
+        rig.world.pass(4000);
+        assert_eq!(rig.keys("y"), "xy|");
+        assert_eq!(rig.world.status(0), format!("[{label} is still working]"));
+        rig.finish();
+        assert_eq!(rig.world.status(0), "");
+    }
+}
+
+#[test]
 fn a_long_wait_in_a_tools_keymap_is_announced_and_can_be_cancelled() {
     let mut rig = Rig::new("|");
     rig.bind_here(&["Enter=Go"]);
