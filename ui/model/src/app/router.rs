@@ -232,8 +232,7 @@ impl Router {
             return Ok(());
         }
         if self.copies_from_terminal(ws, input) {
-            let intent = focused_edit(ws, Edit::Copy)?;
-            return self.route(ws, intent);
+            return focused_edit(ws, Edit::Copy).and_then(|intent| self.route(ws, intent));
         }
         if self.bindings.is_in_sequence() {
             // The popup of next keys.
