@@ -3,7 +3,8 @@
 //! The panel opens for a new output window, for one that the user's command wrote, and for new
 //! errors or recovered text. A window that a tool updates by itself stays in the background. A
 //! short error is a message. So is a command's short output, until the command has succeeded.
-//! Output that another UI has caused is neither.
+//! Output that another UI has caused is neither. While the user is at the bottom, only a window
+//! that they have asked a tool for replaces the one that they are in.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -66,6 +67,8 @@ struct Cause {
     has_failed: bool,
     /// A tool's answer is in apex's own words, even if it does not name its author.
     is_tool: bool,
+    /// Whether the window's whole text answers the user's last input.
+    is_answer: bool,
 }
 
 /// An output window at the last update.
@@ -131,7 +134,8 @@ impl Panel {
             let is_addressed =
                 is_requested || writer.map_or(is_default, |it| it != Writer::Foreign);
             if is_wanted || is_addressed && (has_news || is_new && !is_errors_name(buffer.name())) {
-                news.push((window, (!is_wanted).then_some(output.unseen)));
+                let is_answer = awaits_tool && writer == Some(Writer::Answer);
+                news.push((window, (!is_wanted).then_some(output.unseen), is_answer));
             }
             output.is_result &= self.command == Progress::Running && !is_shown;
             if is_shown || was_shown {
@@ -141,7 +145,7 @@ impl Panel {
         }
         self.outputs = Some(outputs);
         ws.causes.forget_written(ws.session.node());
-        for (window, from) in news {
+        for (window, from, is_answer) in news {
             self.latest = Some(window);
             self.is_announcing = true;
             let output = ws.buffer(ViewId::Body(window)).zip(from);
@@ -150,6 +154,7 @@ impl Panel {
             let cause = Cause {
                 has_failed: self.command == Progress::Failed,
                 is_tool: awaits_tool,
+                is_answer,
             };
             announce(ws, window, from, cause);
         }
@@ -315,12 +320,17 @@ fn replaces_ended_program(ws: &Workspace, window: WindowId) -> bool {
     is_output_terminal(ws.state(), window) && earlier.is_some_and(is_ended_program)
 }
 
-/// Shows a window's output without moving the focus. The text after `from` may become a message.
+/// Shows a window at the bottom, in place of the focused one.
+fn replace_focused(ws: &mut Workspace, window: WindowId) {
+    ws.geometry.panes.shown.panel = Some(window);
+    ws.set_focus(ViewId::Body(window));
+    ws.arrange();
+}
+
+/// Shows a window's output. The text after `from` may become a message.
 fn announce(ws: &mut Workspace, window: WindowId, from: Option<u64>, cause: Cause) {
     if replaces_ended_program(ws, window) {
-        ws.geometry.panes.shown.panel = Some(window);
-        ws.set_focus(ViewId::Body(window));
-        return ws.arrange();
+        return replace_focused(ws, window);
     }
 
     let panel = ws.geometry.panes.shown.visible_panel();
@@ -334,6 +344,7 @@ fn announce(ws: &mut Workspace, window: WindowId, from: Option<u64>, cause: Caus
     });
     let text = match from.and_then(|from| as_message(ws, buffer, from)) {
         Some(text) => text,
+        None if is_in_use && cause.is_answer => return replace_focused(ws, window),
         None if is_in_use => {
             let title = names::title(ws.state(), window);
             let name = title.unwrap_or_else(|| last_component(buffer.name()).into());

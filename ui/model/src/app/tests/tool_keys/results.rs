@@ -142,6 +142,29 @@ fn keys_for_a_hung_tools_jump_or_mode_wait_until_the_user_goes_elsewhere() {
 }
 
 #[test]
+fn an_output_replaces_the_focused_one_only_if_the_last_key_asked_for_it() {
+    for (later_keys, is_shown) in [("", true), ("key Down", false)] {
+        let mut rig = Rig::new("|");
+        let first = rig.show_output("/t/+First");
+        rig.keys("F12");
+        let meta = rig.world.authority.node().state().meta();
+        let command = meta.execs.iter().last().map(|exec| exec.id);
+        rig.world.authority.serve(rig.tool, command);
+        rig.finish();
+        rig.world.act(0, later_keys);
+
+        rig.propose(Change::Board {
+            name: "/t/+Second".into(),
+            text: "the answer\n".into(),
+            column: None,
+        });
+        rig.world.run();
+        assert_eq!(rig.world.screen_has("the answer"), is_shown);
+        assert_eq!(rig.world.uis[0].app.ws.focus == Some(first), !is_shown);
+    }
+}
+
+#[test]
 fn a_stalled_link_is_no_hung_tool() {
     let mut rig = Rig::new("|");
     rig.keys("F12 x");
