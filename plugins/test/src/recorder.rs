@@ -241,6 +241,7 @@ impl Recorder {
                 let detail = without_causes(&outcome.detail, &message);
                 let text = format!("{}\n{message}\n{detail}", report.origin);
                 outcome.places = self.snapshot.places(directory, &text);
+                outcome.detail = headed(&message, &outcome.detail);
             }
         } else if self.output_len < OUTPUT_LEN_MAX {
             append(&mut outcome.detail, &plain(&report.detail), DETAIL_LEN_MAX);
@@ -256,6 +257,18 @@ impl Recorder {
             .saturating_sub(1);
         self.selected.get(index).is_none_or(|it| it.covers(test))
     }
+}
+
+/// Puts a failure's message above its output. Its row has room only for the start, and runners
+/// print it after many lines of source or logs.
+fn headed(message: &str, detail: &str) -> String {
+    let message = message.trim();
+    let mut text = String::new();
+    if !detail.trim_start().starts_with(message) {
+        append(&mut text, &format!("{message}\n\n"), DETAIL_LEN_MAX);
+    }
+    append(&mut text, detail, DETAIL_LEN_MAX);
+    text
 }
 
 /// Returns whether a result is about a whole unit, or is an error outside its tests.

@@ -40,6 +40,16 @@ fn test(unit: &str, names: &[&str]) -> Test {
 
 /// Returns the rows after a run, with its counts in the first.
 fn run(suite: &mut Suite, tests: &[Test], text: &str, code: i32) -> Vec<String> {
+    run_in(&mut Tree::default(), suite, tests, text, code)
+}
+
+fn run_in(
+    tree: &mut Tree,
+    suite: &mut Suite,
+    tests: &[Test],
+    text: &str,
+    code: i32,
+) -> Vec<String> {
     let mut recorder = Recorder::begin(suite, tests, Snapshot::default(), Counts::default());
     let mut output = Output::new(&suite.package);
     let mut reports = Vec::from_iter(
@@ -54,14 +64,13 @@ fn run(suite: &mut Suite, tests: &[Test], text: &str, code: i32) -> Vec<String> 
         .for_each(|it| recorder.record(suite, "", it));
     let notes = Vec::from_iter(recorder.close(suite, &end));
     recorder.end(suite);
-    let mut tree = Tree::default();
     tree.build(
         "/p",
         &recorder.counts.text(),
         &notes,
         std::slice::from_ref(suite),
     );
-    let rows = tree.rows.into_iter();
+    let rows = tree.rows.iter();
     rows.map(|row| {
         row.segments
             .iter()
@@ -70,11 +79,20 @@ fn run(suite: &mut Suite, tests: &[Test], text: &str, code: i32) -> Vec<String> 
     .collect()
 }
 
+/// Expects rows among those of a tree whose branches are all open.
 #[track_caller]
 fn check(runner: &str, text: &str, expected: &[&str]) {
+    const COLLAPSED: u32 = 1;
     for text in [text, text.trim_end(), &text.replace('\n', "\r\n")] {
         let code = if runner == "cargo" { 101 } else { 1 };
-        let rows = run(&mut suite(runner), &[], text, code);
+        let mut tree = Tree::default();
+        let rows = loop {
+            let rows = run_in(&mut tree, &mut suite(runner), &[], text, code);
+            match tree.rows.iter().find(|row| row.state == COLLAPSED) {
+                Some(row) => tree.toggle(row.id.clone()),
+                None => break rows,
+            }
+        };
         for row in expected {
             assert!(rows.iter().any(|it| it == row), "{row} in {rows:#?}");
         }
@@ -204,8 +222,49 @@ fn ten_thousand_tests_and_a_flood_take_few_rows() {
         1,
     );
     assert!(rows[2].starts_with(" ✗ z  é é"));
-    assert_eq!(rows[102..], [" 9901 more"]);
+    assert_eq!(rows[3..], [" 10000 more"]);
     assert!(suite.outcomes[&test("", &["z"])].detail.len() <= 16 << 10);
+}
+
+#[test]
+fn several_files_show_only_their_own_rows_and_the_failures() {
+    let mut text = String::new();
+    for (file, name, status) in [
+        ("a.py", "one", "passed"),
+        ("b.py", "one", "passed"),
+        ("b.py", "two", "passed"),
+        ("b.py", "wrong", "failed"),
+    ] {
+        let report = serde_json::json!({"file": file, "names": [name], "status": status});
+        text += &format!("##apex {report}\n");
+    }
+
+    let mut tree = Tree::default();
+    let rows = run_in(&mut tree, &mut suite("pytest"), &[], &text, 1);
+    let folded = [
+        "✗ b.py  1 failed, 2 passed",
+        " ✗ wrong  ",
+        " 2 more",
+        "✓ a.py  1 passed",
+    ];
+    assert_eq!(rows[1..], folded);
+
+    tree.toggle(tree.rows[3].id.clone());
+    let rows = run_in(&mut tree, &mut suite("pytest"), &[], &text, 1);
+    assert_eq!(rows[3..], [" ✓ one", " ✓ two", "✓ a.py  1 passed"]);
+}
+
+#[test]
+fn the_output_of_a_failure_starts_with_its_whole_message() {
+    let message = format!("assert {} == 2", "1".repeat(500));
+    let detail = format!("def a():\nE {message}");
+    let report = serde_json::json!({"names": ["a"], "message": message, "detail": detail});
+    let suite = &mut suite("pytest");
+    run(suite, &[], &format!("##apex {report}\n"), 1);
+    assert_eq!(
+        suite.outcomes[&test("", &["a"])].detail,
+        format!("{message}\n\n{detail}")
+    );
 }
 
 #[test]

@@ -1,4 +1,5 @@
-//! The rows of the results panel. Failures come first, and a large suite stays collapsed.
+//! The rows of the results panel. Failures come first, and the other results stay collapsed unless
+//! they are few.
 
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
@@ -9,7 +10,7 @@ use runners::{NOTE, Naming, Test, disk};
 use crate::report::{Status, one_line};
 use crate::results::{Counts, Outcome, Suite};
 
-/// A suite with more results opens only the branches that have failures.
+/// Up to this many results are all shown, if they are of one file or package.
 const SMALL_COUNT: usize = 30;
 /// A branch shows this many children at first, and none opens by itself after this many rows.
 const PAGE_COUNT: usize = 100;
@@ -44,6 +45,8 @@ struct Context<'a> {
     root: &'a str,
     index: usize,
     suite: &'a Suite,
+    /// Whether the tests that have not failed are shown too.
+    shows_all: bool,
 }
 
 impl Tree {
@@ -55,16 +58,19 @@ impl Tree {
         }
         self.nodes.clear();
         self.first_failure = None;
+
+        let shows_all = is_small(suites);
         let mut suites = Vec::from_iter(suites.iter().enumerate());
         suites.sort_by_key(|it| it.1.failures().next().is_none());
         for (index, suite) in suites {
-            let context = Context { root, index, suite };
-            self.add_children(
-                &context,
-                &index.to_string(),
-                &Vec::from_iter(&suite.outcomes),
-                0,
-            );
+            let context = Context {
+                root,
+                index,
+                suite,
+                shows_all,
+            };
+            let entries = Vec::from_iter(&suite.outcomes);
+            self.add_children(&context, &index.to_string(), &entries, 0);
         }
     }
 
@@ -93,15 +99,25 @@ impl Tree {
             |a: &Entry, b: &Entry| a.0.unit == b.0.unit && a.0.names[..depth] == b.0.names[..depth];
         let (mut children, others): (Vec<_>, Vec<_>) = entries
             .chunk_by(is_same)
-            .partition(|it| status(it) == Status::Failed);
+            .partition(|child| has_failed(child));
+
+        // The other tests of a branch would push the next failure off the screen.
+        let is_open_for_failures =
+            depth > 0 && !context.shows_all && !self.expanded.contains_key(parent);
+        let first_count = if is_open_for_failures && others.len() > 1 {
+            children.len().min(PAGE_COUNT)
+        } else {
+            PAGE_COUNT
+        };
         children.extend(others);
+
         let more = format!("{parent} more");
-        let count_max = PAGE_COUNT * (1 + self.extra_pages.get(&more).unwrap_or(&0));
+        let count_max = first_count + PAGE_COUNT * self.extra_pages.get(&more).unwrap_or(&0);
         for (index, child) in children.iter().enumerate() {
             if index == count_max || self.rows.len() >= ROW_COUNT_MAX {
                 let text = format!("{} more", children.len() - index);
-                self.rows
-                    .push(Row::new(more, depth as u32).text(text, "ui.virtual"));
+                let row = Row::new(more, depth as u32).branch(false);
+                self.rows.push(row.text(text, "ui.virtual"));
                 return;
             }
             self.add(context, child, depth);
@@ -130,10 +146,7 @@ impl Tree {
         } else if *first == test && outcome.status() == Status::Skipped {
             row = row.text(format!("  {}", outcome.message).trim_end(), "ui.virtual");
         }
-        // A failure that runs again stays open, so that the current row stays on it.
-        let is_wanted = status == Status::Failed
-            || entries.iter().any(|it| it.1.reported == Status::Failed)
-            || context.suite.outcomes.len() <= SMALL_COUNT;
+        let is_wanted = context.shows_all || has_failed(entries);
         let chosen = self.expanded.get(&id).copied();
         let is_expanded = chosen.unwrap_or(is_wanted && self.rows.len() < PAGE_COUNT);
         if !inner.is_empty() {
@@ -175,6 +188,21 @@ impl Context<'_> {
         };
         one_line(&label.replace(NOTE, ""))
     }
+}
+
+fn is_small(suites: &[Suite]) -> bool {
+    let [Suite { outcomes, .. }] = suites else {
+        return false;
+    };
+    let mut units = outcomes.keys().map(|test| &test.unit);
+    let first = units.next();
+    outcomes.len() <= SMALL_COUNT && units.all(|unit| Some(unit) == first)
+}
+
+/// A failure that is running again still counts, so that the current row stays on it.
+fn has_failed(entries: &[Entry]) -> bool {
+    let mut outcomes = entries.iter().map(|(_, outcome)| outcome);
+    outcomes.any(|outcome| outcome.reported == Status::Failed)
 }
 
 fn status(entries: &[Entry]) -> Status {
