@@ -259,8 +259,11 @@ fn reversal(root: &str, call: &Call) -> Result<Reversal> {
     let path = match file {
         "all" => None,
         "" => {
-            let missing =
-                || Error::failed("choose a file in `Agent review`, or add a name or `all`");
+            let missing = || {
+                Error::failed(
+                    "no file is chosen; choose one in `Agent review`, or add a name or `all`",
+                )
+            };
             let (turn, path) = review::chosen_file(root, call).ok_or_else(missing)?;
             number = Some(turn.number);
             Some(path)

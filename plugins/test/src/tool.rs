@@ -171,8 +171,8 @@ fn select(project: &Project, root: &str, call: &Call) -> Result<Request> {
 
 fn select_in_file(runners: &Runners, call: &Call) -> Result<Selection> {
     let buffer = call.body()?;
-    let path = real_path(&buffer)
-        .ok_or_else(|| Error::failed("go to a file first, or use `Test project`"))?;
+    let no_file = || Error::failed("this is not a file; go to one, or use `Test project`");
+    let path = real_path(&buffer).ok_or_else(no_file)?;
     let source = runners.source(&path).map_err(Error::failed)?;
     if call.arguments() == "package" || source.package.runner.runs_everything() {
         return Ok(Selection {

@@ -89,7 +89,7 @@ pub fn tests_in(runners: &Runners, file: &str) -> Option<Chosen> {
 
 pub fn test_at(runners: &Runners, at: &Variables, text: &str) -> Result<Chosen> {
     let source = runners.source(&at.file).map_err(Error::failed)?;
-    let missing = || Error::failed("there is no test at the cursor; move into one, or use Debug");
+    let missing = || Error::failed("there is no test at the cursor; move into one, or use `Debug`");
     Ok(Chosen {
         tests: vec![source.test_at(text, at.line).ok_or_else(missing)?],
         package: source.package,

@@ -135,8 +135,8 @@ pub fn select(report: &str, filter: &Filter, is_test: bool) -> Result<CargoMessa
     match found.len() {
         1 => Ok(found.remove(0)),
         count => Err(Error::failed(format!(
-            "cargo built {count} matching programs; open the main file of one, use DebugTest, or \
-             set \"filter\" in launch.json"
+            "cargo built {count} matching programs; open the main file of one, use `DebugTest`, \
+             or set \"filter\" in launch.json"
         ))),
     }
 }

@@ -169,7 +169,7 @@ pub fn find(variables: &Variables, name: &str, index: usize) -> Result<Value> {
     let mut candidates = file.entries().nth(index).into_iter().chain(file.entries());
     let found = candidates.find(|entry| entry.known.name() == name);
 
-    let missing = || Error::failed(format!("launch.json no longer has {name:?}; run Debug"));
+    let missing = || Error::failed(format!("launch.json no longer has {name:?}; run `Debug`"));
     let mut found = vscode::for_platform(&found.ok_or_else(missing)?.json, variables.platform);
 
     // This is how Go's template asks for a picker.
