@@ -16,7 +16,7 @@ use tokio::process::Command;
 use tokio::runtime::Handle;
 use tokio::sync::mpsc;
 use tokio::task::JoinSet;
-use tokio::time::{Instant, timeout};
+use tokio::time::{Instant, sleep, timeout};
 
 use crate::packages::conventions::PackagedConvention;
 use crate::packages::data::theme_name;
@@ -27,14 +27,17 @@ use crate::packages::{sections, watch};
 
 /// How often a long step is reported again. A UI shows a notice for ten seconds.
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(8);
+/// How long a success is news. Until then, each session and UI that starts is told of it.
+const NEWS_DURATION: Duration = Duration::from_secs(10);
 
 /// How far the downloads of a package are.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Progress {
-    /// There was nothing to do.
+    /// There is nothing to do or to tell.
     Ready,
     /// Has the current step.
     Installing(String),
+    /// It has just succeeded.
     Installed,
     /// Has the cause. Whatever was installed before is still there.
     Failed(String),
@@ -101,6 +104,8 @@ impl Accepted {
             return;
         }
 
+        // The last installation may still be waiting to withdraw its news.
+        self.installation = JoinSet::new();
         let (progress, changes) = (Arc::clone(&self.progress), installer.changes.clone());
         let report = move |new| {
             *lock(&progress) = new;
@@ -116,9 +121,14 @@ impl Accepted {
         ];
         let installation = async move {
             let ended = set_up(arguments, &report).await;
-            report(
-                ended.unwrap_or_else(|why| Progress::Failed(format!("cannot run apexd: {why}"))),
-            );
+            let ended =
+                ended.unwrap_or_else(|why| Progress::Failed(format!("cannot run apexd: {why}")));
+            report(ended.clone());
+
+            if ended == Progress::Installed {
+                sleep(NEWS_DURATION).await;
+                report(Progress::Ready);
+            }
         };
         self.installation.spawn_on(installation, &installer.workers);
     }
