@@ -366,6 +366,30 @@ fn a_jump_scrolls_only_if_its_target_lacks_context() {
 }
 
 #[test]
+fn a_jump_to_a_conflict_shows_all_of_it_or_else_its_start_at_the_top() {
+    let height = Reader::long(&[]).area().height;
+    let near_bottom = height - 4;
+    for (line, side_rows, expected_row) in [
+        (5, 3, 4),
+        (near_bottom, 3, height - 3 - 9),
+        (near_bottom, 40, 3),
+    ] {
+        let above = "same\n".repeat(usize::from(line) - 1);
+        let side = "side\n".repeat(side_rows);
+        let below = "same\n".repeat(99);
+        let text = format!("|{above}<<<<<<< a\n{side}=======\n{side}>>>>>>> b\n{below}");
+        let mut reader = Reader::new(&[], &text);
+
+        reader.go_to(&format!("{line}:1"));
+        assert_eq!(
+            reader.cursor(),
+            Some((0, expected_row)),
+            "{line} {side_rows}"
+        );
+    }
+}
+
+#[test]
 fn a_jump_to_the_end_leaves_only_the_margin_empty() {
     let mut reader = Reader::long(&[]);
     reader.act("key Ctrl-End");

@@ -1,5 +1,6 @@
 //! Scrolling by visual rows, keeping context around the cursor, and following new output.
 
+mod conflict;
 pub(crate) mod sideways;
 
 use std::collections::BTreeMap;
@@ -285,6 +286,9 @@ pub(crate) fn reveal(ws: &mut Workspace, view: ViewId, q: u64, how: Reveal) {
     }
     if let Some(top) = new_top(ws, view, q, how) {
         ws.set_top(view, top);
+    }
+    if how == Reveal::Quarter && !ws.session.is_acme() {
+        conflict::reveal_rest(ws, view, q, margin(ws, view, how));
     }
     match how {
         Reveal::Near => sideways::reveal(ws, view, q),
