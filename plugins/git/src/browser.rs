@@ -16,7 +16,7 @@ use crate::panel::{Panel, Selection};
 use crate::path::Path;
 use crate::repository::Direction::{Stage, Unstage};
 use crate::repository::Repository;
-use crate::review::files::Reviews;
+use crate::review::files::{ReplacedStatus, Reviews};
 use crate::review::log::{Entry, Logs};
 use crate::review::source::{self, Source, Target};
 use crate::review::trace;
@@ -110,7 +110,8 @@ impl Visit<'_> {
 
         let status = self.browser.trackers.read(self.at).await?;
         let first = status.items.first().map(Selection::item);
-        let current = self.browser.panel.show(self.call, self.at, status, path)?;
+        let panel = &self.browser.panel;
+        let current = panel.show(Some(self.call), self.at, status, path)?;
         match current.or(first) {
             Some(row) => self.in_status().compare(&row, Focus::Keep).await,
             None => self.view.reload(Subject::Row(None)),
@@ -119,11 +120,9 @@ impl Visit<'_> {
 
     /// Returns whether a command in a side that is a file is the comparison's, and not the file's.
     pub fn takes_from_file(&self, name: &str) -> bool {
-        let shown = self.view.shown();
-        let is_row = shown.is_some_and(|shown| shown.subject.panel() == Some(Kind::Status));
         match name {
             "back" | "seen" | "GitOpen" => true,
-            "Stage" | "StageHunk" | "discard" | "NextHunk" | "PrevHunk" => is_row,
+            "Stage" | "StageHunk" | "discard" | "NextHunk" | "PrevHunk" => self.shows_status_row(),
             _ => false,
         }
     }
@@ -196,6 +195,15 @@ impl Visit<'_> {
         self.view
             .show(self.call, first, Focus::Take(origin.line + 1))
             .await
+    }
+
+    /// Describes the commit that is under review, if there is one.
+    pub fn reviewed_commit(&self) -> Option<String> {
+        let review = self.browser.reviews.of(self.at).ok()?;
+        let Target::Commit { byline, .. } = &review.source.target else {
+            return None;
+        };
+        Some(format!("{} ({byline})", review.source.title))
     }
 
     /// Shows what a commit would contain, and leaves the keyboard in its message.
@@ -342,14 +350,18 @@ impl Visit<'_> {
                         .enter(source, self.file_in(Kind::Review).as_ref())
                         .await;
                 }
-                let replaces_status = reviews.of(at).is_ok_and(|it| it.replaces_status);
+                let replaced_status = reviews.of(at).ok().and_then(|old| old.replaced_status);
                 diffs.close_linked(at, Kind::Review)?;
                 reviews.close(at)?;
                 logs.close(at)?;
-                if replaces_status {
-                    self.status(None).await?;
+                match replaced_status {
+                    Some(ReplacedStatus::Focused) => self.status(None).await,
+                    Some(ReplacedStatus::Unfocused) => {
+                        let status = self.browser.trackers.read(at).await?;
+                        self.browser.panel.show(None, at, status, None).map(drop)
+                    }
+                    None => Ok(()),
                 }
-                Ok(())
             }
         }
     }
@@ -394,7 +406,11 @@ impl Visit<'_> {
         review.show(Some(&first), focus)?;
         // Two lists of files on one side would leave little room for either.
         if review.source.target != Target::Index && Kind::Status.is_open(root) {
-            review.replaces_status = true;
+            review.replaced_status = Some(match window_of(self.call) {
+                Some((Kind::Status, _)) => ReplacedStatus::Focused,
+                Some((Kind::Diff, _)) if self.shows_status_row() => ReplacedStatus::Focused,
+                _ => ReplacedStatus::Unfocused,
+            });
             panels::close(&Kind::Status.name(root))?;
         }
         Ok(first)
@@ -430,6 +446,11 @@ impl Visit<'_> {
             .ok_or_else(|| Error::failed("there is no file here"))?;
         let open = [Change::Open(self.at.absolute(path)? + address)];
         tasks::propose(&open).await.map(drop)
+    }
+
+    fn shows_status_row(&self) -> bool {
+        let shown = self.view.shown();
+        shown.is_some_and(|shown| shown.subject.panel() == Some(Kind::Status))
     }
 
     fn in_status(&self) -> StatusRequest<'_> {

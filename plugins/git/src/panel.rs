@@ -113,10 +113,11 @@ impl Panel {
         self.0.borrow_mut().push(View::new(repository));
     }
 
-    /// Opens the panel with the keyboard on a file, or else on the first one. Returns that row.
+    /// Opens the panel on a file, or else on the first one, and returns that row. With a command,
+    /// it takes the keyboard.
     pub fn show(
         &self,
-        call: &Call,
+        focus: Option<&Call>,
         at: &Repository,
         status: Status,
         path: Option<&Path>,
@@ -145,7 +146,7 @@ impl Panel {
         view.status = Some(Ok(status));
         let rows = view.rows();
         views.push(view);
-        Kind::Status.show_panel(&at.root, &rows, id.as_deref(), Some(call))?;
+        Kind::Status.show_panel(&at.root, &rows, id.as_deref(), focus)?;
         Ok(current)
     }
 

@@ -192,8 +192,17 @@ impl State {
         let (at, _) = locate(call)?;
         let visit = self.browser.visit(call, &at);
         match line.split_once(' ').unwrap_or((line, "")) {
-            ("row" | "click" | "back" | "seen" | "show" | "before", "") => {
-                self.route(call, line).await
+            ("row" | "click" | "back" | "seen", "") => self.route(call, line).await,
+            ("show" | "before", "") => {
+                self.route(call, line).await?;
+
+                // The panel cuts a long subject, and scrolls it away if it has many files.
+                if call.is_interactive()
+                    && let Some(commit) = visit.reviewed_commit()
+                {
+                    self.report(&commit);
+                }
+                Ok(())
             }
             ("discard", "" | keys::AT_BUTTON) => {
                 self.route(call, "discard").await?;

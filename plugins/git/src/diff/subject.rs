@@ -55,7 +55,12 @@ impl Shown {
                 }
                 sides
             }
-            Subject::Note(text) => Ok(Sides::note(text)),
+            Subject::Note(text) => {
+                // A text that both sides have is drawn plainly, and not as added lines.
+                let mut sides = Sides::note(text);
+                sides.before.clone_from(&sides.after);
+                Ok(sides)
+            }
             Subject::Buffer(id, _) => {
                 let baseline = index::fetch(*id, None).await;
                 baseline.and_then(|it| Sides::of_buffer(*id, &it))
@@ -201,7 +206,8 @@ impl Subject {
             Form::Note | Form::Utf8 | Form::Latin1 => "on disk",
         };
         match self {
-            Self::Row(None) | Self::Note(_) => ["", "message"].map(String::from),
+            Self::Row(None) => ["", "message"].map(String::from),
+            Self::Note(_) => ["message", "message"].map(String::from),
             Self::Buffer(..) => ["staged", file].map(String::from),
             Self::Reviewed { change, labels, .. } => with_modes(labels.clone(), change),
             Self::Row(Some(item)) => {

@@ -30,14 +30,22 @@ pub struct Reviews(RefCell<BTreeMap<Repository, Review>>);
 pub struct Review {
     at: Repository,
     pub source: Source,
-    /// Whether the status panel comes back when this one is closed.
-    pub replaces_status: bool,
+    /// The status panel that comes back when this one is closed.
+    pub replaced_status: Option<ReplacedStatus>,
     /// The review from which the user went to this commit.
     pub interrupted: Option<Source>,
     listing: Listing,
     /// None for a commit, which cannot change.
     watcher: Option<Watcher>,
     reading: Task<Result<Listing>>,
+}
+
+#[derive(Clone, Copy)]
+pub enum ReplacedStatus {
+    /// The user came from it, or from its comparison.
+    Focused,
+    /// It was only open beside a file.
+    Unfocused,
 }
 
 impl Reviews {
@@ -49,7 +57,7 @@ impl Reviews {
     pub fn begin(&self, at: &Repository, source: Source, listing: Listing) -> RefMut<'_, Review> {
         let earlier = self.0.borrow_mut().remove(at);
         let earlier = earlier.filter(|_| Kind::Review.is_open(&at.root));
-        let replaces_status = earlier.as_ref().is_some_and(|it| it.replaces_status);
+        let replaced_status = earlier.as_ref().and_then(|review| review.replaced_status);
         let interrupted = earlier.and_then(|it| match it.source.target {
             Target::WorkTree | Target::Tip(_) => Some(it.source),
             Target::Index | Target::Commit { .. } => it.interrupted,
@@ -59,7 +67,7 @@ impl Reviews {
         let review = Review {
             at: at.clone(),
             source,
-            replaces_status,
+            replaced_status,
             interrupted: interrupted.filter(|_| !can_change),
             listing,
             watcher: can_change.then(|| Watcher::new(Kind::Review.name(&at.root), work_tree)),
@@ -204,6 +212,9 @@ impl Review {
         let seen_count = self.listed().len() - unseen.len();
         let title = Row::new("title", 0).text(&self.source.title, "keyword");
         let mut rows: Vec<TableRow> = vec![title.into()];
+        if let Target::Commit { byline, .. } = &self.source.target {
+            rows.push(note("byline", byline.clone()));
+        }
         rows.push(note("count", format!("{seen_count} of {count} seen")));
         if self.listing.message.is_some() {
             rows.push(Row::new(MESSAGE, 0).text("Commit message", "").into());

@@ -12,7 +12,7 @@ use crate::status::Section;
 
 const LIST: &str = "diff --raw -z --no-abbrev --find-renames";
 const DESCRIBE: &str = "log -1 --no-show-signature --encoding=UTF-8 \
-                        --format=%H%n%P%n%s%n%aN%x20<%aE>%n%ai%n%n%B";
+                        --format=%H%n%P%n%s%n%as%x20%aN%n%aN%x20<%aE>%n%ai%n%n%B";
 const SHOW: &str = "--literal-pathspecs show --no-show-signature --no-color --no-ext-diff \
                     --encoding=UTF-8 --format=medium --stat --patch";
 const BRANCHES: &str = "for-each-ref --format=%(HEAD)%(refname:short) --sort=-committerdate \
@@ -41,6 +41,8 @@ pub enum Target {
     Tip(String),
     Commit {
         hash: String,
+        /// Its date and its author.
+        byline: String,
         message: String,
     },
 }
@@ -59,6 +61,7 @@ struct Commit {
     /// The first parent, or else the empty tree.
     parent: String,
     subject: String,
+    byline: String,
     description: String,
 }
 
@@ -103,6 +106,7 @@ impl Source {
             hash,
             parent,
             subject,
+            byline,
             description,
         } = Commit::read(at, revision).await?;
         let message = format!("commit {hash}\n{description}");
@@ -110,7 +114,11 @@ impl Source {
             title: format!("{hash:.7} {subject}"),
             labels: [format!("before {hash:.7}"), format!("{hash:.7}")],
             base: Some(parent),
-            target: Target::Commit { hash, message },
+            target: Target::Commit {
+                hash,
+                byline,
+                message,
+            },
         })
     }
 
@@ -144,7 +152,7 @@ impl Source {
                 listing.changes = changes(&at, &[base, tip]).await?;
                 listing.on_disk = &paths(&listing.changes) - &paths(&changes(&at, &[tip]).await?);
             }
-            Target::Commit { hash, message } => match changes(&at, &[base, hash]).await {
+            Target::Commit { hash, message, .. } => match changes(&at, &[base, hash]).await {
                 // An earlier release's grant allows only the patch.
                 Err(error) if error.is_not_allowed() => {
                     listing.message = Some(at.git(SHOW).arguments(&[hash, "--"]).text().await?);
@@ -178,7 +186,8 @@ impl Commit {
             .output()
             .await?;
         let text = String::from_utf8_lossy(&output.stdout);
-        let [hash, parents, subject, description] = Vec::from_iter(text.splitn(4, '\n'))[..] else {
+        let fields = Vec::from_iter(text.splitn(5, '\n'));
+        let [hash, parents, subject, byline, description] = fields[..] else {
             return Err(unknown());
         };
         let empty = EMPTY_TREES.into_iter().find(|it| it.len() == hash.len());
@@ -187,6 +196,7 @@ impl Commit {
             hash: hash.into(),
             parent: parent.ok_or_else(unknown)?.into(),
             subject: subject.into(),
+            byline: byline.into(),
             description: description.into(),
         })
     }

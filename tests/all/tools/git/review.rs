@@ -87,6 +87,21 @@ fn blame_leads_to_the_commit_and_to_the_line_before_it() {
 }
 
 #[test]
+fn the_commit_of_a_line_is_described_and_closing_it_returns_to_the_line() {
+    let mut editor =
+        start(&["git commit --amend -m base --author='Al <al@a.org>' --date=@1234520000"]);
+    menu(&mut editor, "g");
+    editor.ui.wait_for("No changes");
+    editor.command("New a");
+    menu(&mut editor, "h");
+    editor.ui.wait_for("2009-02-13 Al");
+
+    editor.ui.keys(&format!("{KEYS}qq"));
+    answer(&mut editor, "No changes", &format!("typed {PUT}"));
+    wait_output(&editor, "cat a", "typed base");
+}
+
+#[test]
 fn the_staged_changes_are_shown_while_a_message_is_written() {
     let mut editor = start(&["echo beta >b; git add b"]);
     menu(&mut editor, "c");
