@@ -3,7 +3,7 @@
 //! In a file with markers, only the marked conflicts change. Taking one side's whole file would
 //! also drop the changes that git has merged, and the conflicts that the user has resolved.
 
-use apex_sdk::{BufferInfo, Splice, session};
+use apex_sdk::{BufferInfo, Result, Splice, session};
 
 use super::context::{Context, Outcome, fail};
 use super::work_tree;
@@ -18,8 +18,14 @@ use crate::{leftovers, risk};
 /// The edit that resolves the marked conflicts of a file.
 struct Resolution<'a> {
     item: &'a Item,
-    buffer: BufferInfo,
+    file: Text,
     splices: Vec<Splice>,
+}
+
+/// A conflicted file that this tool can edit.
+struct Text {
+    buffer: BufferInfo,
+    text: String,
     _loaded: Loaded,
 }
 
@@ -51,10 +57,19 @@ pub async fn take_side(ctx: Context<'_>, path: Option<&Path>, choice: Choice) ->
     for &item in &items {
         if status.conflict_label(&item.path).is_some() {
             replaced.push(item);
-        } else if let Some(resolution) = Resolution::plan(ctx, item, choice).await? {
-            marked.push(resolution);
-        } else {
-            unmarked.push(item);
+            continue;
+        }
+        match Text::read(&ctx.at.absolute(&item.path)?).await {
+            Ok(file) if conflict::find(&file.text).is_empty() => unmarked.push(item),
+            Ok(file) => marked.push(Resolution::plan(item, file, choice)?),
+            Err(error) => {
+                let question = format!(
+                    "Cannot read the conflicts of {}: {}. Replace all text with {name}?",
+                    item.path, error.message
+                );
+                ctx.confirm(&question, "Replace").await?;
+                replaced.push(item);
+            }
         }
     }
     if !unmarked.is_empty() {
@@ -85,38 +100,40 @@ pub async fn take_side(ctx: Context<'_>, path: Option<&Path>, choice: Choice) ->
     Ok(format!("took {name} for {files}"))
 }
 
-impl<'a> Resolution<'a> {
-    /// Returns none if the file has no markers, or is one that this tool cannot edit.
-    async fn plan(ctx: Context<'_>, item: &'a Item, choice: Choice) -> Outcome<Option<Self>> {
-        let Ok(loaded) = Loaded::new(&ctx.at.absolute(&item.path)?).await else {
-            return Ok(None);
-        };
+impl Text {
+    async fn read(name: &str) -> Result<Self> {
+        let loaded = Loaded::new(name).await?;
         let buffer = loaded.current().await?;
-        let text = File::of(&buffer).and_then(|_| file::read(&buffer));
-        let text = text.unwrap_or_default();
-        if conflict::find(&text).is_empty() {
-            return Ok(None);
-        }
+        File::of(&buffer)?;
+        Ok(Self {
+            text: file::read(&buffer)?,
+            buffer,
+            _loaded: loaded,
+        })
+    }
+}
 
-        let whole = (0..buffer.length as usize).into();
-        match conflict::resolve(&text, whole, choice) {
-            Ok(splices) => Ok(Some(Self {
+impl<'a> Resolution<'a> {
+    fn plan(item: &'a Item, file: Text, choice: Choice) -> Outcome<Self> {
+        let whole = (0..file.buffer.length as usize).into();
+        match conflict::resolve(&file.text, whole, choice) {
+            Ok(splices) => Ok(Self {
                 item,
-                buffer,
+                file,
                 splices,
-                _loaded: loaded,
-            })),
+            }),
             Err(problem) => fail(format!("{}: {problem}", item.path)),
         }
     }
 
     async fn apply(self, ctx: Context<'_>) -> Outcome {
         let path = &self.item.path;
-        if session::buffer(self.buffer.id)?.version != self.buffer.version {
+        let planned = &self.file.buffer;
+        if session::buffer(planned.id)?.version != planned.version {
             return fail(format!("{path} was edited meanwhile; try again"));
         }
-        buffer::edit(&self.buffer, self.splices).await?;
-        if let Err(error) = buffer::save(&session::buffer(self.buffer.id)?).await {
+        buffer::edit(planned, self.splices).await?;
+        if let Err(error) = buffer::save(&session::buffer(planned.id)?).await {
             return fail(format!("cannot save {path}: {}", error.message));
         }
 

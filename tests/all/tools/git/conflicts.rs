@@ -66,6 +66,19 @@ fn buttons_lead_through_a_rebase() {
 }
 
 #[test]
+fn a_side_of_a_file_that_cannot_be_read_is_offered_with_the_reason() {
+    let mut editor = start(&[
+        r"echo base >key; git add key; git commit -m key; git branch topic
+        echo ours >key; git commit -am ours; git switch topic
+        echo theirs >key; git commit -am theirs; git switch main; git merge topic || :",
+    ]);
+    editor.home.ok(&["set", "private.patterns", "key"]);
+    menu(&mut editor, "g");
+    answer(&mut editor, "Conflicts 1", "t");
+    editor.ui.wait_for("Cannot read the conflicts of key");
+}
+
+#[test]
 fn a_side_in_the_panel_keeps_what_is_merged_and_a_click_continues() {
     let mut editor = start(&[DIVERGE, "git merge main || :"]);
     editor.ui.wait_for("ours: topic, your current branch");
