@@ -31,7 +31,7 @@ pub fn subcommand(program: &Program) -> &str {
 /// Returns whether a command can create commits, which git may sign. A pull knows that itself.
 pub fn can_commit(program: &Program) -> bool {
     match essence(program)[..] {
-        [_, _, "--abort" | "--quit", ..] => false,
+        [_, _, "--abort" | "--quit" | "--ff-only", ..] => false,
         [_, "commit" | "merge" | "rebase", ..] => true,
         [_, "cherry-pick" | "revert" | "am", ..] => true,
         _ => false,
@@ -48,6 +48,7 @@ mod tests {
             ("-c a=b commit --file=-", true),
             ("rebase --continue", true),
             ("rebase --abort", false),
+            ("merge --ff-only -- topic", false),
             ("switch -- commit", false),
         ] {
             let program = with_editor(":", "/").arguments(&Vec::from_iter(options.split(' ')));

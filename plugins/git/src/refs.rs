@@ -1,5 +1,6 @@
 //! Looks up branches and commits.
 
+use std::collections::BTreeSet;
 use std::fmt;
 
 use apex_sdk::{Error, Result};
@@ -12,6 +13,11 @@ const LIST_BRANCHES: &str = "for-each-ref \
 const DESCRIBE: &str = "log -1 --no-show-signature --encoding=UTF-8";
 const LIST_COMMITS: &str = "log -z --no-show-signature --encoding=UTF-8 --topo-order";
 const FORMAT: &str = "--format=%H%n%T%n%P%n%an%n%ae%n%aI%n%B";
+/// Describes the commits of its input. If a line starts with `^`, the input is a range instead.
+const DESCRIBE_INPUT: &str = "log --no-walk --stdin --no-show-signature --encoding=UTF-8";
+const RESOLVE: &str = "cat-file --batch-check=%(objectname)";
+/// The most entries of the reflog that are searched.
+const REFLOG_COUNT_MAX: usize = 1000;
 
 /// A local branch, or the last known state of a remote one.
 #[derive(Clone)]
@@ -99,6 +105,25 @@ impl Commit {
         Ok(records.filter_map(Self::parse).collect())
     }
 
+    /// Lists the commits of HEAD's reflog that neither HEAD nor a local branch has, starting with
+    /// the one that was checked out last.
+    pub async fn lost(root: &str) -> Result<Vec<Self>> {
+        let hashes = lost_hashes(root).await?;
+        // Without input, git would describe HEAD.
+        if hashes.is_empty() {
+            return Ok(Vec::new());
+        }
+
+        let git = program::git(DESCRIBE_INPUT, root).arguments(&[format!("{FORMAT}%x00")]);
+        let output = git.input(hashes.join("\n").as_bytes()).read().await?;
+        let records = output
+            .split(|byte| *byte == 0)
+            .map(<[u8]>::trim_ascii_start);
+        let mut commits = Vec::from_iter(records.filter_map(Self::parse));
+        commits.sort_by_cached_key(|commit| hashes.iter().position(|hash| *hash == commit.hash));
+        Ok(commits)
+    }
+
     pub fn is_merge(&self) -> bool {
         self.parents.len() > 1
     }
@@ -145,8 +170,41 @@ pub fn short_name(full_name: &str) -> &str {
 
 /// Returns the hash of the object that each line names, if there is one.
 pub async fn resolve(root: &str, names: &str) -> Result<Vec<Option<String>>> {
-    let git = program::git("cat-file --batch-check=%(objectname)", root);
+    let git = program::git(RESOLVE, root);
     let output = git.input(names.as_bytes()).text().await?;
-    let hash = |line: &str| (!line.contains(' ')).then(|| line.into());
-    Ok(output.lines().map(hash).collect())
+    Ok(output.lines().map(resolved_hash).collect())
+}
+
+/// Returns the hashes for [`Commit::lost`], in its order.
+async fn lost_hashes(root: &str) -> Result<Vec<String>> {
+    let mut hashes = reflog(root).await?;
+    if hashes.is_empty() {
+        return Ok(hashes);
+    }
+
+    let excluded = program::git("for-each-ref --format=^%(objectname) refs/heads", root);
+    let range = format!("{}\n^HEAD\n{}", hashes.join("\n"), excluded.text().await?);
+    let git = program::git(DESCRIBE_INPUT, root).arguments(&["--format=%H"]);
+    let output = git.input(range.as_bytes()).text().await?;
+
+    // Removing also leaves out the repeats.
+    let mut on_no_branch = BTreeSet::from_iter(output.lines());
+    hashes.retain(|hash| on_no_branch.remove(hash.as_str()));
+    Ok(hashes)
+}
+
+/// Returns the commits at which HEAD has been, the latest first. They can repeat.
+async fn reflog(root: &str) -> Result<Vec<String>> {
+    // The manifest allows `git reflog` only for one entry, so each is resolved by its number. Git
+    // fails at the first number that is too high, after it has printed the others.
+    let names = (0..REFLOG_COUNT_MAX).map(|number| format!("HEAD@{{{number}}}\n"));
+    let git = program::git(RESOLVE, root).input(String::from_iter(names).as_bytes());
+    let output = git.output().await?.stdout;
+    let output = String::from_utf8_lossy(&output);
+    Ok(output.lines().filter_map(resolved_hash).collect())
+}
+
+/// Returns none for a line such as `NAME missing`.
+fn resolved_hash(line: &str) -> Option<String> {
+    (!line.contains(' ')).then(|| line.into())
 }

@@ -40,6 +40,8 @@ mod sides;
 
 mod operations;
 
+mod recovery;
+
 mod stashes;
 
 mod transfer;

@@ -18,6 +18,19 @@ pub async fn merge(ctx: Context<'_>, argument: &str) -> Outcome {
     Ok(format!("merged {name}"))
 }
 
+/// Moves the branch forward to a commit. Git refuses if that would overwrite anything.
+pub async fn fast_forward(ctx: Context<'_>, commit: &Commit) -> Outcome {
+    work_tree::check_no_operation(ctx.at).await?;
+
+    // With `--squash` in the branch's `mergeOptions`, the branch would stay where it is.
+    let git = ctx
+        .at
+        .hooked("merge --ff-only --no-squash --no-overwrite-ignore --");
+    let git = git.arguments(&[&commit.hash]);
+    work_tree::change(ctx, "fast-forwarding", Risk::default(), git).await?;
+    Ok(format!("fast-forwarded to {commit}"))
+}
+
 pub async fn rebase(ctx: Context<'_>, argument: &str) -> Outcome {
     let root = &ctx.at.root;
     let (name, hash) = other_side(ctx, argument, "Rebase onto").await?;

@@ -3,8 +3,8 @@
 use super::context::{Context, Outcome, fail};
 use super::range::Range;
 use super::{
-    branches, commit, operations, pull, push, regrouping, remotes, replay, rewrite, stashes,
-    transfer, undo,
+    branches, commit, operations, pull, push, recovery, regrouping, remotes, replay, rewrite,
+    stashes, transfer, undo,
 };
 use crate::ask;
 use crate::operation::{Operation, OperationKind};
@@ -35,9 +35,12 @@ const COMMITS: [Entry; 17] = [
     ),
     ("reset hard", "move this branch, and discard all changes"),
 ];
-const BRANCHES: [Entry; 3] = [
+/// It is not for a row of the log, whose commit is on the branch.
+const RECOVER: Entry = ("recover", "bring back a lost commit");
+const BRANCHES: [Entry; 4] = [
     ("switch", "go to another branch"),
     ("branch", "create a branch and go to it"),
+    ("branch-from", "create it from another branch"),
     ("delete-branch", "delete a local branch"),
 ];
 const STARTS: [Entry; 2] = [
@@ -91,7 +94,7 @@ async fn after_commit(ctx: Context<'_>, outcome: Outcome, is_for_step: bool) -> 
 pub async fn run(ctx: Context<'_>, line: &str) -> Outcome {
     let (name, argument) = split(line)?;
     let (title, entries) = match (name, argument) {
-        ("commits", "") => ("Commits".into(), COMMITS.to_vec()),
+        ("commits", "") => ("Commits".into(), [&COMMITS[..], &[RECOVER]].concat()),
         ("commits", revision) => {
             let commit = Commit::find(&ctx.at.root, revision).await?;
             (commit.to_string(), [&COMMITS[1..], &STARTS].concat())
@@ -133,6 +136,7 @@ async fn dispatch(ctx: Context<'_>, line: &str) -> Outcome {
         ("cherry-pick", revision) => operations::cherry_pick(ctx, revision).await,
         ("revert", revision) => operations::revert(ctx, revision).await,
         ("reset", rest) => operations::reset(ctx, rest).await,
+        ("recover", revision) => recovery::recover(ctx, revision).await,
         ("undo", rest) => undo::run(ctx, rest).await,
         ("merge", revision) => operations::merge(ctx, revision).await,
         ("rebase", revision) => operations::rebase(ctx, revision).await,
@@ -141,6 +145,7 @@ async fn dispatch(ctx: Context<'_>, line: &str) -> Outcome {
         ("abort", "") => operations::abort(ctx).await,
         ("switch", name) => branches::switch(ctx, name).await,
         ("branch", name) => branches::create(ctx, name).await,
+        ("branch-from", rest) => branches::create_from(ctx, rest).await,
         ("keep", rest) => branches::keep(ctx, rest).await,
         ("delete-branch", name) => branches::delete(ctx, name).await,
         ("stash", rest) => match split(rest)? {

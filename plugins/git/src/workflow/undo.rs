@@ -2,7 +2,7 @@
 
 use apex_sdk::answers::{self, Operation, OperationKind, OperationState, Remark};
 use apex_sdk::timeline::{self, Period, Plan, Reversal};
-use apex_sdk::{Error, Result};
+use apex_sdk::{Error, ErrorKind, Result};
 
 use super::context::{Context, Outcome, Stop, fail};
 use super::{steps, undone, work_tree};
@@ -59,7 +59,7 @@ pub async fn run(ctx: Context<'_>, argument: &str) -> Outcome {
         steps::check_one_operation(&chosen.records)?;
     }
     for record in &chosen.records {
-        check_complete(record, &now, manner == "force")?;
+        check_complete(record, &chosen.title, &now, manner == "force")?;
     }
 
     let mut reversal = Reversal {
@@ -76,7 +76,8 @@ pub async fn run(ctx: Context<'_>, argument: &str) -> Outcome {
             ..Plan::new(&at.root, &format!("took back {}", chosen.title))
         },
     };
-    let preview = take_back(&reversal).await?;
+    let trial = take_back(&reversal).await;
+    let preview = trial.map_err(|error| refusal(&chosen.title, error))?;
     // apex names the directory, and has then shown the plan for the operation that it has named.
     let is_widened = matches!(&reversal.period, Period::Operations(ids) if ids.len() > 1);
     let is_approved = words.next().is_some() && !is_widened;
@@ -108,6 +109,16 @@ pub async fn run(ctx: Context<'_>, argument: &str) -> Outcome {
 
 async fn take_back(reversal: &Reversal) -> Result<Option<Operation>> {
     tasks::answer(timeline::take_back(reversal)?, answers::taken_back).await
+}
+
+/// Names the operation, because the user may have had another in mind, such as a reset in a shell
+/// that the timeline has not seen.
+fn refusal(title: &str, error: Error) -> Error {
+    let mut message = format!("tried to take back {title}, but {}", error.message);
+    if error.kind() == ErrorKind::Conflict {
+        message += "; for a lost commit, use `Git recover`";
+    }
+    Error { message, ..error }
 }
 
 /// Warns of a commit that is pushed, and of those that another program made at a rebase's stop.
@@ -196,7 +207,10 @@ async fn choose(root: &str, id: Option<u64>, is_since: bool) -> Outcome<Chosen> 
         .iter()
         .position(|it| id.map_or_else(|| is_last(it), |id| id == it.id))
     else {
-        return fail("the timeline has no such operation of git; see `History timeline`");
+        return fail(
+            "the timeline has no such operation of git; see `History timeline`, or use \
+             `Git recover` for a lost commit",
+        );
     };
     let own = |operation: &&Operation| is_own(operation);
     let mut records = Vec::new();
@@ -272,18 +286,18 @@ async fn note(root: &str, id: u64) -> Result<Vec<Record>> {
 }
 
 /// Fails if a record does not say all that its operation has done.
-fn check_complete(record: &Record, now: &State, is_forced: bool) -> Outcome<()> {
+fn check_complete(record: &Record, title: &str, now: &State, is_forced: bool) -> Outcome<()> {
     match record {
-        Record::Unrecorded => {
-            fail("the files of that operation were not recorded; use `git reflog`")
-        }
+        Record::Unrecorded => fail(format!(
+            "the files of {title} were not recorded; for a lost commit, use `Git recover`"
+        )),
         Record::Begun(before) => {
             let has_moved = before.head != now.head || before.branches != now.branches;
             if has_moved && !is_forced {
-                return fail(
-                    "that operation was interrupted, and anything may have moved the branches \
-                     since; `History undo!` takes back all of that",
-                );
+                return fail(format!(
+                    "{title} was interrupted, and anything may have moved the branches since; \
+                     `History undo!` takes back all of that"
+                ));
             }
             Ok(())
         }

@@ -8,7 +8,7 @@ use super::hooks::install;
 use super::keyboard::menu;
 use super::log::{SUBJECTS, THREE};
 use super::staging::{refuse, run, write_hook};
-use super::workflow::{REMOTE, choose, exec_in, sh, start, wait_output};
+use super::workflow::{REMOTE, answer, choose, exec_in, sh, start, wait_output};
 use crate::e2e::timeline::{TREE, last};
 
 /// `topic` has two commits, of which the second conflicts with `main`, and `origin` has a third.
@@ -40,6 +40,7 @@ fn each_command_is_undone_with_its_refs_index_and_files() {
         ("", "Git merge topic"),
         ("", "Git rebase topic"),
         ("", "Git branch new"),
+        ("", "Git branch-from HEAD~ new"),
         ("", "Git stash drop 1"),
         ("", "Git stash pop 0"),
         ("rm x.conf", "Git switch topic"),
@@ -85,7 +86,8 @@ fn nothing_changes_if_the_branch_has_moved_a_file_conflicts_or_the_index_is_lock
     for (obstacle, why, remedy) in [
         (
             "git commit --allow-empty -m later",
-            "main has moved on",
+            "\"merged easy\", but nothing was undone, because main has moved on since; take back \
+             the later changes first; for a lost commit, use `Git recover`",
             "git reset HEAD~",
         ),
         (
@@ -107,6 +109,28 @@ fn nothing_changes_if_the_branch_has_moved_a_file_conflicts_or_the_index_is_lock
         sh(&editor.home, "git status -s; tail -n1 b; cat x.conf"),
         "M  a\n M b\nlater\nmine"
     );
+}
+
+#[test]
+fn a_commit_that_a_reset_has_lost_is_recovered() {
+    let mut editor = start(&[
+        "git switch -c topic; git commit --allow-empty -m elsewhere; git switch main
+        echo >b; git add b; git commit -m older; git reset --hard HEAD~
+        echo >c; git add c; git commit -m newer; git reset --hard HEAD~",
+    ]);
+    editor.command("Git recover");
+    editor.ui.wait_for("older");
+    assert!(!editor.ui.text().contains("elsewhere"));
+    editor.ui.keys("\r");
+    answer(&mut editor, "Fast-forward", "\r");
+    editor.ui.wait_for("fast-forwarded to");
+    assert_eq!(sh(&editor.home, "git log --format=%s"), "newer\nbase");
+
+    // The branch has moved on, so the first way is now to copy the commit.
+    editor.command("Git recover");
+    answer(&mut editor, "older", "\r");
+    answer(&mut editor, "Cherry-pick", "\r");
+    wait_output(&editor, "git log --format=%s", "older\nnewer\nbase");
 }
 
 #[test]
