@@ -21,6 +21,7 @@ mod plan;
 
 mod remote;
 
+mod delve;
 mod go;
 mod native;
 mod plain;

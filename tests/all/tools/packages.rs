@@ -83,12 +83,12 @@ fn check_format(editor: &mut Editor, expected: &str) {
     wait_contents(editor, expected);
 }
 
-/// Installs the package with another version of its programs.
-fn install_version(home: &Home, version: &str) {
+/// Installs the package with a text of its manifest replaced.
+fn install_changed(home: &Home, old: &str, new: &str) {
     let manifest = fs::read_to_string(fixture()).unwrap();
     let is_about_files = |line: &&str| line.starts_with("snippets") || line.starts_with("themes");
     let lines = Vec::from_iter(manifest.lines().filter(|line| !is_about_files(line)));
-    let manifest = lines.join("\n").replace("1.2.3", version);
+    let manifest = lines.join("\n").replace(old, new);
     home.ok(&[
         "tool",
         "install",
@@ -174,7 +174,7 @@ fn the_users_own_configuration_wins() {
 }
 
 #[test]
-fn a_program_on_the_path_wins_and_is_not_installed_again() {
+fn a_program_on_the_path_wins_and_is_installed_again_only_if_the_package_insists() {
     let home = Home::new();
     home.add_program("npm", NPM);
     home.add_program("toy-ls", "#!/bin/sh\n");
@@ -183,6 +183,10 @@ fn a_program_on_the_path_wins_and_is_not_installed_again() {
     home.ok(&["tool", "grant", "toy"]);
 
     assert!(npm_calls(&home).is_empty());
+
+    install_changed(&home, "[[install]]", "[[install]]\nalways = true");
+    home.ok(&["tool", "grant", "toy"]);
+    assert_eq!(npm_calls(&home).len(), 1);
     check_format(&mut open(home, ""), "path");
 }
 
@@ -226,7 +230,7 @@ fn a_failed_update_leaves_the_old_programs_and_says_what_to_do() {
     let (home, switch) = (&editor.home, editor.home.path().join("fail"));
 
     fs::write(&switch, "").unwrap();
-    install_version(home, "2.0.0");
+    install_changed(home, "1.2.3", "2.0.0");
     assert_eq!(npm_calls(home).len(), 1, "a new version needs a new yes");
     let failed = home.run(&["tool", "grant", "toy"]);
     assert_eq!(failed.code, Some(1));

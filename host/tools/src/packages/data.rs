@@ -195,6 +195,9 @@ fn describe_install(install: &Install) -> String {
     let (title, programs) = (install.title(), quoted(&install.programs));
     match install.manager {
         Manager::Rustup => format!("Install {title} into your Rust toolchain, for {programs}"),
+        _ if install.is_unconditional => {
+            format!("Install {title}, outside the sandbox, for {programs}")
+        }
         _ => format!("Install {title}, outside the sandbox, unless you have {programs}"),
     }
 }

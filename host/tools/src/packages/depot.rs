@@ -149,7 +149,8 @@ fn install_all(depot: &Depot, package: &Package, check: GrammarCheck<'_>) -> Res
         result = check(package, depot);
     }
 
-    for install in data.installs.iter().filter(|it| is_lacking(it)) {
+    let installs = data.installs.iter();
+    for install in installs.filter(|install| install.is_unconditional || is_lacking(install)) {
         let (title, directory) = (install.title(), depot.0.join(install.directory_name()));
         let run = |directory: &Path| {
             progress(&format!("installing {title}"));

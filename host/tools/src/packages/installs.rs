@@ -38,6 +38,8 @@ pub(crate) struct Install {
     releases: Vec<Release>,
     /// The programs of those packages that tools can then run.
     pub(crate) programs: Vec<String>,
+    /// Whether it is installed even if the user has those programs.
+    pub(crate) is_unconditional: bool,
 }
 
 #[derive(Deserialize)]
@@ -46,6 +48,8 @@ struct InstallTable {
     with: Manager,
     packages: Vec<String>,
     programs: Vec<String>,
+    #[serde(default)]
+    always: bool,
 }
 
 /// A program and its arguments, with the variables to set for it.
@@ -179,6 +183,7 @@ impl TryFrom<InstallTable> for Install {
             manager,
             releases,
             programs: table.programs,
+            is_unconditional: table.always,
         })
     }
 }

@@ -45,19 +45,20 @@ pub struct Adapters(Vec<Adapter>);
 
 impl Adapter {
     pub fn missing(&self) -> Error {
-        let name = &self.name;
+        Error::failed(format!("{} is not installed; {}", self.name, self.remedy()))
+    }
+
+    /// Says how to get its program.
+    pub fn remedy(&self) -> String {
         let offer = if self.has_package {
             "use `Tools -offer`, or "
         } else {
             ""
         };
-        Error::failed(match self.install.as_str() {
-            "" => format!(
-                "{name} is not installed; {offer}add {} to PATH",
-                self.command[0]
-            ),
-            install => format!("{name} is not installed; {offer}run `{install}`"),
-        })
+        match self.install.as_str() {
+            "" => format!("{offer}add {} to PATH", self.command[0]),
+            install => format!("{offer}run `{install}`"),
+        }
     }
 }
 

@@ -8,6 +8,7 @@ use serde::Serialize;
 
 use super::adapters::Adapter;
 use super::configuration::Configuration;
+use super::delve::Copies;
 use super::plan::Plan;
 use super::workspace::Workspace;
 use super::{path, remote};
@@ -52,8 +53,7 @@ pub async fn plan(
         ));
     }
     let mode: String = configuration.take_or_default("mode")?;
-    let command = find_delve(workspace, adapter).await;
-    let mut command = command.ok_or_else(|| adapter.missing())?;
+    let copies = Copies::find(workspace, adapter).await?;
     let arguments = if configuration.is_attach {
         DelveArguments::Local {
             process_id: configuration.take_pid(workspace).await?,
@@ -61,7 +61,13 @@ pub async fn plan(
     } else {
         launch(workspace, &mut configuration, &mode, file).await?
     };
-    command.words.extend(configuration.take_words("dlvFlags")?);
+
+    let program = match &arguments {
+        DelveArguments::Exec { program, .. } => Some(program.as_str()),
+        DelveArguments::Local { .. } | DelveArguments::Remote => None,
+    };
+    let flags = configuration.take_words("dlvFlags")?;
+    let command = copies.choose(workspace, adapter, &flags, program).await?;
     Ok(Plan::new(adapter, command, arguments, configuration))
 }
 
@@ -85,23 +91,6 @@ pub fn add_build_flags(settings: &mut Settings, to: &mut Configuration) {
     if !to.is_attach && !to.has("buildFlags") && to.keys.get("mode").is_none_or(|it| it != "exec") {
         to.keys.insert("buildFlags".into(), flags.into());
     }
-}
-
-/// Also looks where `go install` puts it, which is often not on the PATH.
-async fn find_delve(workspace: &Workspace<'_>, adapter: &Adapter) -> Option<Program> {
-    if let Some(command) = workspace.command(adapter).await {
-        return Some(command);
-    }
-    let directories = workspace
-        .output(&["go", "env", "GOBIN", "GOPATH"])
-        .await
-        .ok()?;
-    let candidates = |it| [format!("{it}/dlv"), format!("{it}/bin/dlv")];
-    let dlv = directories
-        .split(['\n', ':'])
-        .flat_map(candidates)
-        .find(|it| workspace.is_installed(it))?;
-    Some(Program::new(&[&dlv], &workspace.folder).arguments(&adapter.command[1..]))
 }
 
 /// Builds the program. delve could do that, but leaves it in the project when it is killed.
@@ -151,7 +140,7 @@ async fn launch(
             let missing = if is_test {
                 "tests"
             } else {
-                "main function; use DebugTest in a test"
+                "main function; use `DebugTest` in a test"
             };
             return Err(configuration.error(&format!("the package has no {missing}")));
         }
