@@ -1,6 +1,6 @@
 //! The two panels, the console, the status and the keys, which exist until `DebugStop`.
 //!
-//! They outlast the program, or one F5 too many would execute the word at the cursor.
+//! They outlast the program, or one F7 too many would execute the word at the cursor.
 
 use apex_sdk::keymaps::{self, Binding, Scope};
 use apex_sdk::panels::{self, Panel, Row, Table, TableRow};
@@ -127,6 +127,8 @@ impl Windows {
         panels::close(&self.variables.name)?;
         panels::close(&self.stack.name)?;
         if consoles::exists(&self.console) {
+            // The console stays in view while the user is in it.
+            consoles::set_status(&self.console, "")?;
             consoles::close(&self.console)?;
         }
         Ok(())
