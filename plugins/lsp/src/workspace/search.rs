@@ -140,6 +140,7 @@ impl Search<'_> {
                 failed
                     .iter()
                     .for_each(|it| it.log.borrow_mut().clear_warnings());
+                self.warnings.withdraw(&not_installed(alternatives));
                 return Ok(server);
             }
             failed.push(server);
@@ -151,19 +152,7 @@ impl Search<'_> {
             return Err(Error::failed(message));
         }
         let config = &alternatives[0];
-        let has_package = |it: &Rc<ServerConfig>| {
-            desk::setting(&format!("package.with.{}", it.program())).is_some()
-        };
-        let offer = if alternatives.iter().any(has_package) {
-            "use `Tools -offer`, or "
-        } else {
-            ""
-        };
-        let message = format!(
-            "{} is not installed; {offer}{}",
-            config.name,
-            config.remedy()
-        );
+        let message = not_installed(alternatives);
         // Few users want a server for every kind of file. A command that needs one reports this.
         if config.is_original() || config.is_customized {
             self.warnings.add(Level::Debug, &message);
@@ -191,6 +180,21 @@ impl Search<'_> {
         Choice::new(&configs, file).includes(&server.config.name)
             || documents.iter().any(|it| has_language(&it.file))
     }
+}
+
+/// Says that none of some alternatives is installed, and how to get the first.
+fn not_installed(alternatives: &[Rc<ServerConfig>]) -> String {
+    let has_package = |config: &Rc<ServerConfig>| {
+        desk::setting(&format!("package.with.{}", config.program())).is_some()
+    };
+    let offer = if alternatives.iter().any(has_package) {
+        "use `Tools -offer`, or "
+    } else {
+        ""
+    };
+
+    let first = &alternatives[0];
+    format!("{} is not installed; {offer}{}", first.name, first.remedy())
 }
 
 /// Describes the server for the files of a directory, with the virtual environment that they use.

@@ -20,6 +20,13 @@ impl Warnings {
         self.0.entry(text.into()).or_insert_with(notify);
     }
 
+    /// Takes back a problem that is gone.
+    pub fn withdraw(&mut self, text: &str) {
+        if let Some(notice) = self.0.remove(text).flatten() {
+            desk::clear(notice);
+        }
+    }
+
     pub fn clear(&mut self) {
         let notices = std::mem::take(&mut self.0).into_values();
         notices.flatten().for_each(desk::clear);
