@@ -253,6 +253,7 @@ fn escape_leads_from_the_tree_to_the_first_screen_although_no_window_is_open() {
     let mut world = first_screen(100, 30);
     world.keys("Ctrl-K c");
     assert_eq!(world.text_of("/t/"), None);
+    world.disk.insert("/t/".into(), "a.rs\n".into());
     let mut tool = Tool::start(&mut world);
     tool.show(&mut world, docking("+tree", Side::Left), " README\n");
 
