@@ -51,6 +51,10 @@ impl Tool for Tree {
 
     fn command(&mut self, call: Call) -> Result<Progress> {
         match call.name() {
+            // The first screen asks so, and also appears in the home directory.
+            "Tree" if call.arguments() == "--if-project" && call.project().is_err() => {
+                Ok(Progress::Done)
+            }
             "Tree" => self.toggle(&call).map(|()| Progress::Done),
             "TreeOpen" => self.open(&call).map(|()| Progress::Done),
             "TreeCopy" => self.hold(&call, Transfer::Copy),

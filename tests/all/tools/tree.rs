@@ -251,6 +251,14 @@ fn the_first_screen_follows_the_directory_in_which_apex_starts() {
     home.commit_files();
     home.add_tool("tree");
 
+    // The home directory is not a project, and has no tree.
+    let mut ui = Pty::apex_of(&home, &[], |command| command.cwd(home.path()));
+    ui.wait_for("New here?");
+    let mut peer = Peer::follow(&home);
+    peer.wait(|peer| peer.state().meta().execs.back().map(drop));
+    ui.keys("\x11");
+    ui.end();
+
     for directory in ["src", ""] {
         let directory = home.files().join(directory);
         let mut ui = Pty::apex_of(&home, &[], |command| command.cwd(&directory));
@@ -259,6 +267,7 @@ fn the_first_screen_follows_the_directory_in_which_apex_starts() {
         ui.keys("\x11");
         ui.end();
     }
+    assert!(!home.ok(&["window", "ls"]).contains("+Errors"));
 }
 
 #[test]

@@ -4,7 +4,6 @@ mod random;
 
 use std::fs;
 
-use apex_tests::harness::home::text;
 use apex_tests::harness::pty::Button;
 use apex_tests::harness::{Home, Peer, Pty};
 

@@ -82,7 +82,7 @@ impl Start {
         self.coming = None;
         let source = Source::of(ws, bindings);
         if !awaits_tool && self.tree.update(ws, source.is_some()) {
-            run(ws, tree::COMMAND.into());
+            run(ws, format!("{} --if-project", tree::COMMAND));
         }
 
         if source != self.source {

@@ -466,15 +466,12 @@ fn only_listing(ws: &Workspace) -> Option<(WindowId, &str)> {
         .then(|| (window, body.name().trim_end_matches('/')))
 }
 
-/// Returns the listing that an earlier UI has left, which was started elsewhere in the project.
+/// Returns the listing that an earlier UI has left, which was started in another directory.
 fn earlier_first_screen(ws: &Workspace, directory: &str) -> Option<WindowId> {
-    let root = ws.home.as_ref()?.project.as_ref()?;
-    let directory = home::as_directory(directory);
     let (window, name) = ws.geometry.panes.only_listing(ws.state())?;
-
-    let is_elsewhere = name != &*directory && name.starts_with(&**root);
+    let is_elsewhere = name != &*home::as_directory(directory);
     let can_replace = ws.has_panes() && !ws.session.is_acme() && !ws.session.has_company();
-    (is_elsewhere && directory.starts_with(&**root) && can_replace).then_some(window)
+    (is_elsewhere && can_replace).then_some(window)
 }
 
 /// Returns whether a view is outside a directory. A shell never is, wherever it has gone, unless it
