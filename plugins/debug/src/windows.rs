@@ -162,7 +162,12 @@ impl List {
             ..panel.into()
         };
         let rows = self.rows.as_deref().unwrap_or_default();
-        panels::show_table(&options, rows, None, focus.map(|it| it.call))
+        // An open panel keeps the row that the user has moved to.
+        let current = match panels::window_of(&self.name) {
+            Some(_) => None,
+            None => self.current.as_deref(),
+        };
+        panels::show_table(&options, rows, current, focus.map(|it| it.call))
     }
 
     /// Says above the rows that newer ones are on their way.
