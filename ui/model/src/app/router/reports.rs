@@ -121,7 +121,8 @@ impl Router {
         let is_block = self.vim.selected_shape() == Some(Shape::Block);
         let hint = awaited::hint(ws, &self.bindings, advisor)
             .or_else(|| self.media.hint(ws))
-            .or_else(|| self.link.hint(ws));
+            .or_else(|| self.link.hint(ws))
+            .or_else(|| self.panel.hint(ws).map(|hint| advisor.reword(hint)));
         // A tool that reads keys must not crowd out the name of its mode.
         let notice = match self.bindings.tools.reading {
             Some(_) => None,

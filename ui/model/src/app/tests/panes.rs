@@ -251,6 +251,25 @@ fn short_output_opens_the_panel_only_once_its_command_has_succeeded() {
 }
 
 #[test]
+fn a_failed_build_names_the_keys_for_its_errors() {
+    for code in [0, 1] {
+        let mut world = project(100, 25, &["a"]);
+        let process = ProcessId::new(1);
+        let start = MetaOp::ProcStart {
+            process,
+            owner: SERVER,
+            command: "make".into(),
+        };
+        world.authority.node_mut().append_meta(start).unwrap();
+        print(&mut world, "/t/+Build", "a:1: no\n");
+        let exit = MetaOp::ProcExit { process, code };
+        world.authority.node_mut().append_meta(exit).unwrap();
+        world.pass(1);
+        assert_eq!(world.screen_has("“Next problem” (Ctrl-K l n)"), code != 0);
+    }
+}
+
+#[test]
 fn output_never_takes_the_panel_or_the_keys_from_the_user() {
     let mut world = project(80, 25, &["a"]);
     print(&mut world, "/t/+Grep", "one\n");

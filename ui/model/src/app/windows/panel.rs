@@ -13,6 +13,7 @@ use apex_replica::ids::{ProcessId, TermId, Version, ViewId, WindowId};
 use apex_replica::model::buffer::{Buffer, is_errors_name};
 use apex_replica::model::entry::MetaOp;
 use apex_replica::model::panel::Side;
+use apex_replica::protocol::shell::BUILD_WINDOW;
 use apex_replica::protocol::wording::advice;
 use apex_replica::replica::sharing;
 use apex_replica::text::Span;
@@ -191,6 +192,16 @@ impl Panel {
             self.lists.insert(window, buffer.version());
             tool == Some(dock.tool) && before.get(&window) != Some(&buffer.version())
         });
+    }
+
+    /// Says how to go on from a build's output, until the next command.
+    pub(crate) fn hint(&self, ws: &Workspace) -> Option<&'static str> {
+        if self.command != Progress::Failed || ws.session.is_acme() {
+            return None;
+        }
+        let shown = ws.buffer(ViewId::Body(ws.geometry.panes.shown.visible_panel()?))?;
+        let is_build = shown.name().ends_with(BUILD_WINDOW);
+        is_build.then_some("the command has failed; `NextError` visits each error")
     }
 
     /// Opens and focuses the panel, or closes it.
