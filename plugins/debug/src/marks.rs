@@ -11,7 +11,7 @@ use crate::breakpoints::{Breakpoint, Breakpoints};
 use crate::console::{NOTE, PROBLEM};
 use crate::run::Run;
 use crate::sources::CODE_POINTS;
-use crate::text::brief;
+use crate::text::{brief, contents};
 use crate::variables::Variables;
 
 /// Both are above the signs of diagnostics and tests.
@@ -143,7 +143,8 @@ fn inline_values(
         let found = names
             .filter_map(|it| values.remove_entry(it))
             .filter(|it| !it.1.is_empty());
-        let texts = Vec::from_iter(found.map(|(name, it)| format!("{name} = {}", brief(it, 50))));
+        let texts = found.map(|(name, value)| format!("{name} = {}", brief(contents(value), 50)));
+        let texts = Vec::from_iter(texts);
         if !texts.is_empty() {
             notes.push((index, texts.join(", ")));
         }

@@ -13,7 +13,7 @@ use crate::link::Answer;
 use crate::mention::Mention;
 use crate::protocol::requests::{Context, Page, Request, VariableFilter};
 use crate::protocol::responses::{Children, Count, Variable};
-use crate::text::brief;
+use crate::text::{brief, contents};
 
 /// The most elements or ranges under one row.
 const PAGE_COUNT: usize = 100;
@@ -215,7 +215,8 @@ impl Variables {
             } else if node.is_error {
                 row = row.text(format!(" {}", brief(&node.value, 200)), style(PROBLEM));
             } else if !node.value.is_empty() {
-                row = row.text(format!(" = {}", brief(&node.value, 200)), style(""));
+                let value = brief(contents(&node.value), 200);
+                row = row.text(format!(" = {value}"), style(""));
             }
             if node.is_branch() {
                 row = row.branch(self.is_expanded(node));
