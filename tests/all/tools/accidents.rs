@@ -26,14 +26,13 @@ const FINGERPRINT: &str = "git for-each-ref; git reflog; git ls-files -s
     find . -path ./.git -prune -o -type f ! -name old.txt -exec cksum {} + | sort";
 
 /// The command line and keys that show a window with no file to edit, and a text to click there.
-const WINDOWS: [(&str, &str); 17] = [
+const WINDOWS: [(&str, &str); 16] = [
     ("New old.txt\r", "src/old.txt"),
     ("New ..\r", "three.txt"),
     ("seq 7000 7020\r", "7019"),
     ("Keys\r", "Essentials"),
     ("Tree\r", "notes.md"),
     ("Tree\r", "src •"),
-    ("Status\r", "4 changed needle"),
     ("Status\r", "M one.txt"),
     ("Status\r", "Staged 1"),
     ("Git log\r", "Add two"),
@@ -44,6 +43,12 @@ const WINDOWS: [(&str, &str); 17] = [
     ("History\r", "opened"),
     ("History timeline\r", "mark start"),
     ("Changes\r", "no changes"),
+];
+
+/// The same for the windows that edit `old.txt`: the working side of its diff, and its own.
+const EDITORS: [(&str, &str); 2] = [
+    ("Status\r", "4 changed needle"),
+    ("New old.txt\r", "changed needle"),
 ];
 
 /// The command line and keys that show a tool's window with a row of buttons.
@@ -146,9 +151,11 @@ fn a_sentence_after_a_click_changes_only_a_file_that_is_being_edited() {
     for (keys, target) in WINDOWS {
         assert_eq!(click_and_type(keys, target), text, "{keys} {target}");
     }
-    let edited = click_and_type("New old.txt\r", "changed needle");
-    assert_eq!(edited.replace(&format!("{SENTENCE}\n"), ""), text);
-    assert_ne!(edited, text);
+    for (count, (keys, target)) in (1..).zip(EDITORS) {
+        let edited = click_and_type(keys, target);
+        assert_eq!(edited.replace(&format!("{SENTENCE}\n"), ""), text);
+        assert_eq!(edited.matches(SENTENCE).count(), count, "{keys}");
+    }
 }
 
 #[test]
