@@ -309,7 +309,12 @@ impl State {
             let outcome = workflow::take_side(ctx, row.path.as_ref(), choice).await;
             ctx.end(&outcome).await;
             let status = self.browser.trackers.read(&at).await?;
-            self.browser.panel.update(&at, status, Some(row))?;
+
+            // Keys do not wait for a slow git. If the panel has dropped the row meanwhile, the user
+            // may have chosen another since.
+            let panel = &self.browser.panel;
+            let is_listed = panel.shown(&at, row).is_some_and(|items| !items.is_empty());
+            panel.update(&at, status, is_listed.then_some(row))?;
             return self.conclude(ctx, outcome).await;
         }
         if conflict::find(&file::read(&buffer).unwrap_or_default()).is_empty()
