@@ -18,6 +18,8 @@ import apex from "apex";
  * @property {number} target
  * @property {boolean} isClosing Whether the source is the closing tag.
  * @property {Change} trigger The user's first change that the target lacks.
+ * @property {string} [proposed] The text of the reaction that would make the names match.
+ * @property {boolean} [isMatched] Whether that reaction has arrived.
  * @property {boolean} [isUndone] Whether an Undo may have taken that change back.
  */
 
@@ -85,6 +87,11 @@ function notice(file, change, earlier, unsettled) {
     for (const link of file.links) link.isUndone = true;
     file.undone = file.links.at(-1) ?? file.undone;
   }
+  // A busy tool hears of its own reaction only together with the next key.
+  for (const link of change.cause === "tool" ? file.links : []) {
+    const isAtName = change.start === link.target + (link.isClosing ? 1 : 2);
+    link.isMatched ||= isAtName && change.text === link.proposed;
+  }
   if (change.cause === "typing") file.undone = undefined;
   if (change.cause !== "typing" && !(change.cause === "redo" && file.undone)) return;
 
@@ -99,7 +106,8 @@ function notice(file, change, earlier, unsettled) {
     : earlier.reduce(forth, partnerOf(file.known, tag, unsettled));
   if (Number.isNaN(source + target)) return;
 
-  const isContinued = old?.source === source && change.cause === "typing" && !old.isUndone;
+  const isLacking = old?.source === source && !old.isMatched && !old.isUndone;
+  const isContinued = isLacking && change.cause === "typing";
   const trigger = isContinued ? old.trigger : change;
   const link = { source, target, isClosing: tag.isClosing, trigger };
   file.links = [...file.links.filter((other) => other !== old), link];
@@ -120,6 +128,7 @@ function rename(buffer, text, link) {
   // makes the two conflict instead of adding up.
   const [kept = ""] = target.name ? [] : text.text.slice(target.to, target.to + 2);
   const edit = { ...text.range(target.from, target.to + kept.length), text: source.name + kept };
+  link.proposed = edit.text;
   buffer.edit([edit], { joins: link.trigger }).catch((error) => {
     if (!OVERTAKEN.includes(error.payload?.code)) throw error;
   });
