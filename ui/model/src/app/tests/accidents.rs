@@ -64,7 +64,9 @@ fn a_sentence_after_a_click_on_a_list_does_nothing() {
             let (before, windows) = (commands(&world), visible(&world, 0));
 
             type_sentence(&mut world);
-            assert_eq!(world.status(0), REFUSAL, "{keys} {click}");
+            // The tool has not answered the click, which a note after the message says.
+            let status = world.status(0);
+            assert_eq!(status.split(" [").next(), Some(REFUSAL), "{keys} {click}");
             assert_eq!(commands(&world), before, "{keys} {click}");
             assert_eq!(visible(&world, 0), windows, "{keys} {click}");
             assert_eq!(world.text_of("/t/a.rs").unwrap(), "A.RS\n");
