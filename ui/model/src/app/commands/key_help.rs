@@ -17,7 +17,7 @@ use crate::input::{Definition, Input};
 
 const HEAD: &str = "\
 Any word can be executed (B2, Alt-E) or looked up (B3, F6): put the cursor on
-it or select it. Commands appear in the tag, the line at the top of each window.
+it, or select it. Commands appear in the tag, the first line of each window.
 To run another command, press Alt-X and type it, or find it with Alt-P.
 Keys with a space between them are pressed one after the other.
 ";
