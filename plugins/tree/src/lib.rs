@@ -120,7 +120,7 @@ impl Tree {
             self.views.remove(0).close()?;
         }
         if let Some(file) = &file {
-            view.enter_from(file);
+            view.reveal(file);
             // After `apex src`, the user expects to see what that directory holds.
             view.try_expand(file);
         }

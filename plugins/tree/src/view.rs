@@ -42,8 +42,6 @@ pub struct View {
     shown: Vec<TableRow>,
     /// The row to make current.
     current: Option<String>,
-    /// The file that the user has come from, until the panel is known to have the keyboard.
-    origin: Option<String>,
     /// Whether the rows may differ from those shown.
     is_changed: bool,
     /// Whether the panel's window has appeared.
@@ -61,7 +59,6 @@ impl View {
             watch: None,
             shown: Vec::new(),
             current: None,
-            origin: None,
             is_changed: true,
             has_opened: false,
         };
@@ -156,15 +153,6 @@ impl View {
         self.is_changed = true;
     }
 
-    /// Reveals the file from which the user enters the panel.
-    ///
-    /// The news that the file has the focus can arrive after that command. Following it then would
-    /// take back the user's first moves in the panel.
-    pub fn enter_from(&mut self, path: &str) {
-        self.reveal(path);
-        self.origin = Some(path.into());
-    }
-
     /// Follows a rename. Directories that were expanded stay so.
     pub fn rename(&mut self, from: &str, to: &str) {
         let mut moved = self.outline.expanded();
@@ -201,15 +189,12 @@ impl View {
                 result.clone()?;
             }
             &Event::Focused(Some(window)) if self.is_window(window) => {
-                self.origin = None;
                 self.refresh();
                 // No watch sees every change, as in the directories that `.ignore` hides.
                 self.status.note_appeared(vec![self.root().into()]);
             }
             &Event::Focused(Some(window)) => {
-                if let Some(path) = paths::resolved(window)
-                    && self.origin.take().as_ref() != Some(&path)
-                {
+                if let Some(path) = paths::resolved(window) {
                     self.reveal(&path);
                 }
             }
