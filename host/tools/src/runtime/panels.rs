@@ -216,8 +216,8 @@ impl Panel {
         }
     }
 
-    /// Moves the versions before the buffer's to the past, or forgets all versions if the buffer
-    /// lacks the text that was expected.
+    /// Moves the versions before the buffer's to the past, or forgets the others if the buffer
+    /// lacks the text that was expected for its version.
     fn observe(&mut self, state: &State) {
         let found = self.buffer(state);
         let now = found.map(|(id, buffer)| (id, buffer.version()));
@@ -234,7 +234,15 @@ impl Panel {
                     || oldest.is_some_and(|(oldest, _)| version < *oldest))
         });
         if !is_expected {
-            return self.forget_versions();
+            // A window that was closed while a proposal was undecided comes back with other version
+            // numbers. A repair waits for the outcomes, but the user's next command does not.
+            let shown = found.and_then(|(_, buffer)| {
+                let mut expected = self.versions.iter();
+                let (_, rows) = expected.rfind(|(_, rows)| rows.has_text(buffer.text()))?;
+                Some((buffer.version(), Arc::clone(rows)))
+            });
+            self.forget_versions();
+            return self.versions.extend(shown);
         }
 
         let reached = now.map(|(_, version)| version);

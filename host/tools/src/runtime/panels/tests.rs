@@ -307,3 +307,21 @@ fn a_row_is_one_line_of_plain_text() {
     let rows = rows("a=x\ny\r\u{1b}[31m\t\u{9b}\u{2028}");
     assert_eq!(rows.text(), " x␊y␍␛[31m \u{fffd}\u{fffd}\n");
 }
+
+#[test]
+fn a_panel_that_comes_back_before_its_first_outcome_knows_its_rows() {
+    let mut link = Link::new("a");
+    let apply_next = |link: &mut Link| {
+        let proposal = link.sent.pop_front().unwrap();
+        judge::decide(&mut link.node, &proposal).0.unwrap();
+    };
+
+    apply_next(&mut link);
+    let window = link.view().window().unwrap();
+    windows::close_window(&mut link.node, window).unwrap();
+    link.update("a b", Some("b"));
+    apply_next(&mut link);
+
+    link.select(1);
+    assert_eq!(link.current(), Some("b"));
+}
