@@ -57,7 +57,9 @@ impl Router {
             ws.causes.keyboard.note_answer();
         }
         let Some((index, step)) = self.running.next_step(ws) else {
-            self.calls().release_hung(ws);
+            if let Some(print) = self.calls().release_hung(ws) {
+                self.call_engine(ws, |engine, env| engine.start(env, print));
+            }
             return false;
         };
         let is_played = self.running.calls[index].is_played;

@@ -146,12 +146,11 @@ impl Calls<'_> {
     }
 
     /// Ends the wait for a tool that has been silent for too long. Its command may only be slow,
-    /// so that is an error only if something is given up.
-    pub(crate) fn release_hung(&mut self, ws: &mut Workspace) {
+    /// so that is an error only if keys or steps were waiting for it. Returns a command that keeps
+    /// such an error on the screen.
+    pub(crate) fn release_hung(&mut self, ws: &mut Workspace) -> Option<Invocation> {
         let gate = &mut self.keys.gate;
-        let Some(call) = self.running.take_hung(ws, gate.has_presses()) else {
-            return;
-        };
+        let call = self.running.take_hung(ws, gate.has_presses())?;
         let had_steps = gate.queue.has_steps();
         gate.queue.drop_steps();
 
@@ -163,11 +162,24 @@ impl Calls<'_> {
             ws.topic = Some(Topic::HungTool);
             self.keys.bindings.tools.hung.push(call.tool);
             gate.queue.cause(vec![key.into()]);
-        } else if had_steps {
-            let label = &call.label;
-            ws.error(&format!(
-                "the steps after {label} were skipped, because it took too long"
-            ));
+            return None;
         }
+
+        let consequence = if had_steps {
+            "the steps after it were skipped"
+        } else if !gate.is_empty() {
+            "your keys have gone ahead of it"
+        } else {
+            return None;
+        };
+        let text = format!("{} continues in the background; {consequence}", call.label);
+        ws.error(&text);
+
+        // The keys that have waited can replace the message before it is painted.
+        if gate.is_empty() {
+            return None;
+        }
+        let directory = ws.directory(ws.command_view());
+        Some(Invocation::Print { directory, text })
     }
 }
