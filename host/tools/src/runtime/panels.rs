@@ -237,8 +237,9 @@ impl Panel {
             // A window that was closed while a proposal was undecided comes back with other version
             // numbers. A repair waits for the outcomes, but the user's next command does not.
             let shown = found.and_then(|(_, buffer)| {
-                let mut expected = self.versions.iter();
-                let (_, rows) = expected.rfind(|(_, rows)| rows.has_text(buffer.text()))?;
+                let expected = self.versions.iter().map(|(_, rows)| rows);
+                let mut known = expected.chain([&self.rows]);
+                let rows = known.rfind(|rows| rows.has_text(buffer.text()))?;
                 Some((buffer.version(), Arc::clone(rows)))
             });
             self.forget_versions();

@@ -310,18 +310,25 @@ fn a_row_is_one_line_of_plain_text() {
 
 #[test]
 fn a_panel_that_comes_back_before_its_first_outcome_knows_its_rows() {
-    let mut link = Link::new("a");
     let apply_next = |link: &mut Link| {
         let proposal = link.sent.pop_front().unwrap();
         judge::decide(&mut link.node, &proposal).0.unwrap();
     };
 
-    apply_next(&mut link);
-    let window = link.view().window().unwrap();
-    windows::close_window(&mut link.node, window).unwrap();
-    link.update("a b", Some("b"));
-    apply_next(&mut link);
+    for has_seen_window in [false, true] {
+        let mut link = Link::new("a");
+        link.update("a b", Some("b"));
+        apply_next(&mut link);
+        if has_seen_window {
+            link.panel.observe(link.node.state());
+        }
 
-    link.select(1);
-    assert_eq!(link.current(), Some("b"));
+        let window = link.view().window().unwrap();
+        windows::close_window(&mut link.node, window).unwrap();
+        link.panel.observe(link.node.state());
+        apply_next(&mut link);
+
+        link.select(1);
+        assert_eq!(link.current(), Some("b"), "{has_seen_window}");
+    }
 }
