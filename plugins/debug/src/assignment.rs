@@ -41,7 +41,8 @@ impl Assignee {
             member.or(variables.watch(id)).map(of_node)
         };
         let at_cursor = || {
-            let (file, cursor) = (call.current_body().ok()?, call.body_selection.q0);
+            let file = call.current_body().ok()?;
+            let cursor = call.body_selection.q0;
             let places = [cursor, cursor.saturating_sub(1)];
             let mention = places.into_iter().find_map(|q| run.mention_at(&file, q))?;
             let unread = || Self {

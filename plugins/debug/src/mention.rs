@@ -28,11 +28,11 @@ impl Mention {
     }
 
     fn between(before: &str, after: &str, position: u64) -> Option<Self> {
-        let (mut outside, rest) = (
-            before.trim_end_matches(is_name),
-            after.trim_start_matches(is_name),
-        );
-        let (head, tail) = (&before[outside.len()..], &after[..after.len() - rest.len()]);
+        let mut outside = before.trim_end_matches(is_name);
+        let rest = after.trim_start_matches(is_name);
+        let head = &before[outside.len()..];
+        let tail = &after[..after.len() - rest.len()];
+
         let is_call = rest.starts_with('(');
         if tail.is_empty() || is_call {
             return None;

@@ -133,7 +133,7 @@ pub(super) enum OpenMarks {
     All,
 }
 
-/// What the margins of some lines show.
+/// The sources of the fold marks, signs and end-of-line texts of some lines.
 pub(super) struct Margins<'a> {
     pub(super) gutter: Rect,
     pub(super) text: &'a Text,

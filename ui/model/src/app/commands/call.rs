@@ -35,7 +35,7 @@ const SILENCE_MS: u64 = 5000;
 pub(crate) struct Call {
     pub(crate) tool: AttachmentId,
     pub(crate) command: ToolCommand,
-    /// What messages call it.
+    /// The command's name in messages.
     pub(crate) label: String,
     pub(crate) if_hung: IfHung,
     pub(crate) keys_target: Target,

@@ -73,7 +73,7 @@ pub(crate) struct Assist {
     pub(crate) dismissal: Option<Intent>,
     menu: Option<Menu>,
     popup: Option<Popup>,
-    /// What other tools add to the popup of [`HOVER_COMMAND`], such as a debugger's value.
+    /// Other tools' answers for the popup of [`HOVER_COMMAND`], such as a debugger's value.
     answers: Option<Answers>,
     colours: TextColours,
     stops: Option<Stops>,

@@ -59,7 +59,7 @@ pub(super) struct Picker {
     pub(super) completion: Completion,
     /// The names among which the last Tab could not choose.
     pub(super) candidates: String,
-    /// What to say if nothing matches, or empty.
+    /// The hint that is shown if nothing matches, or empty.
     pub(super) advice: String,
     pub(super) options: overlay::Picker,
     pub(super) list: List,
