@@ -343,6 +343,12 @@ fn the_scripts_bench_sees_the_command_of_a_reloaded_tool() {
 }
 
 #[test]
+fn the_round_trip_bench_sees_the_letters_of_its_tool() {
+    let table = apex_tests::bench::round_trip::run_alone(4).unwrap();
+    assert!(table.to_string().contains("JavaScript in apex"), "{table}");
+}
+
+#[test]
 fn the_filter_bench_computes_the_same_results_as_wasmtime() {
     if apex_tests::harness::is_left_to_long("wasmtime") {
         return;

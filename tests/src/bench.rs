@@ -16,6 +16,8 @@ pub mod terminal;
 
 pub mod keys;
 
+pub mod round_trip;
+
 pub mod static_build;
 
 pub mod typists;
@@ -111,12 +113,13 @@ pub use apex_core_bench::{edit, stats, table, trace};
 pub use self::error::BenchError;
 
 /// The benches, in the order in which they run.
-pub const NAMES: [&str; 46] = [
+pub const NAMES: [&str; 47] = [
     "edit",
     "scale",
     "snapshot",
     "regexp",
     "latency",
+    "round-trip",
     "keys",
     "static",
     "vim",
@@ -176,6 +179,7 @@ pub fn run(name: &str, out: &mut impl Write) -> Result<(), BenchError> {
             show(keys::run(&[(keys::Place::Source, 3)], 200)?);
             terminals::run_round_trips(3, 200)?
         }
+        "round-trip" => round_trip::run(120)?,
         "keys" => {
             let long = [1_000_000, 1_000_000_000].map(|len| (keys::Place::Long(len), 2));
             let all = [

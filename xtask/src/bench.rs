@@ -17,6 +17,13 @@ use crate::toolchain;
 /// The benches of `tests/core-bench`, which need neither apex's programs nor its tools.
 const OF_CORE: [&str; 4] = ["edit", "scale", "snapshot", "regexp"];
 
+/// The packages of conda-forge that apex is compared with, each with its program.
+const PEERS: [(&str, &str); 3] = [
+    ("helix=25.07.1", "hx"),
+    ("nvim=0.12.2", "nvim"),
+    ("pynvim=0.6.0", "pynvim-python"),
+];
+
 /// The bench that runs in Chromium.
 const WEB: &str = "web";
 
@@ -73,7 +80,7 @@ fn run_native(names: &[OsString]) -> Result<(), ChoreError> {
         if names.is_empty() || names.iter().any(|name| name == "static") {
             dist::build_archives(&[Architecture::of_this_machine()?])?;
         }
-        for (package, program) in [("helix=25.07.1", "hx"), ("nvim=0.12.2", "nvim")] {
+        for (package, program) in PEERS {
             let install = toolchain::of("conda").arg(package).arg(program);
             if let Err(error) = install.run_quietly() {
                 say(&format!(
