@@ -260,7 +260,10 @@ impl Members {
                 messages.pop_front();
             }
             messages.push_back((ui, message.clone()));
-            inbox.changed.notify_one();
+            // An origin is taken together with its command.
+            if !matches!(message, ToTool::Origin(..)) {
+                inbox.changed.notify_one();
+            }
         }
     }
 }

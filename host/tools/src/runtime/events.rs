@@ -9,7 +9,7 @@ use apex_replica::log::{Record, SharedRecord};
 use apex_replica::model::buffer::{Buffer, Effect};
 use apex_replica::model::card::Profile;
 use apex_replica::model::entry::{
-    BufferKind, BufferOp, Exec, LayoutOp, MetaOp, Op, SaveCause, TermLine, TermOp,
+    AttachmentKind, BufferKind, BufferOp, Exec, LayoutOp, MetaOp, Op, SaveCause, TermLine, TermOp,
 };
 use apex_replica::model::packaged::Packaged;
 use apex_replica::model::preset;
@@ -21,7 +21,7 @@ use apex_replica::model::state::State;
 use apex_replica::model::tool::ToolRole;
 use apex_replica::settings::conventions::{ConventionKey, Topic};
 use apex_replica::settings::language::{self, Property};
-use apex_replica::settings::roles;
+use apex_replica::settings::{claims, roles};
 use apex_replica::text::Span;
 use apex_replica::text::edit::Splice;
 
@@ -66,6 +66,22 @@ struct Converted {
     name: Option<String>,
     /// Whether the entry has changed the roles in a tool's card.
     moves_roles: bool,
+    /// The tool that a UI's command was for when the entry was made.
+    recipient: Option<Box<str>>,
+}
+
+/// Returns the tool that runs an entry, if that is a UI's command.
+fn recipient<'a>(op: &Op, state: &'a State) -> Option<&'a str> {
+    let Op::Meta(MetaOp::Exec(exec)) = op else {
+        return None;
+    };
+    // A script may wait for a tool that has just lost the command, and which has to say so.
+    let caller = state.meta().attachments.get(&exec.asked_by)?;
+    if exec.is_look || caller.kind != AttachmentKind::Ui {
+        return None;
+    }
+
+    claims::command_tool(state, exec.text.split_whitespace().next()?, exec.view)
 }
 
 /// Returns whether an entry changes a tool's roles, given the state before it. Most changes of a
@@ -136,6 +152,7 @@ impl ToolEvent {
                     items,
                     name: new_name(record, state),
                     moves_roles,
+                    recipient: recipient(&entry.op, state).map(Box::from),
                 }))
             }
         };
@@ -229,6 +246,24 @@ impl ToolEvent {
             MetaOp::Offer(exec) => Some((exec, true)),
             _ => None,
         }
+    }
+
+    /// Returns whether the entry is a command that was never this tool's, even if the tool has
+    /// taken over its name since.
+    pub(super) fn is_command_of_another(&self, tool: &str) -> bool {
+        let recipient = self
+            .converted()
+            .and_then(|entry| entry.recipient.as_deref());
+        recipient.is_some_and(|recipient| recipient != tool)
+    }
+
+    /// Returns whether the entry only changes a buffer's text, selections or scroll position.
+    pub(super) fn is_typing(&self) -> bool {
+        let op = self.converted().map(|entry| &entry.record.entry.op);
+        matches!(
+            op,
+            None | Some(Op::Buffer(BufferOp::Select(_) | BufferOp::Origin { .. }))
+        )
     }
 
     pub(crate) fn meta_op(&self) -> Option<&MetaOp> {

@@ -6,10 +6,14 @@
 //!    the state that matches its events.
 //! 3. A backlog never makes the replica wait. When it overflows it is emptied, and the tool
 //!    continues from the newest state with a `reset`.
+//! 4. Entries that a tool has no use for do not wake it. They are delivered with the next that do.
 
 use std::borrow::Borrow;
 use std::collections::{BTreeMap, VecDeque};
+use std::future::poll_fn;
+use std::pin::pin;
 use std::sync::{Arc, Mutex};
+use std::task::Poll;
 
 use apex_daemon::channels::shared_buffers::Offers;
 use apex_daemon::lock::lock;
@@ -23,6 +27,11 @@ use tokio::sync::Notify;
 
 use super::events::ToolEvent;
 use crate::limits;
+
+/// The most ignored entries that wait without waking their tool. Each can keep a state in memory.
+const IGNORED_COUNT_MAX: usize = 64;
+/// The same in bytes.
+const IGNORED_LEN_MAX: usize = 64 << 10;
 
 /// A session as the tool host computes it.
 #[derive(Debug)]
@@ -181,6 +190,25 @@ struct Waiting {
     /// Chunks were dropped since the last `take`.
     is_lost: bool,
     is_closed: bool,
+    ignored: Ignored,
+    /// Whether the tool has been woken for the chunks.
+    is_due: bool,
+}
+
+/// The entries for which a tool need not be woken.
+#[derive(Clone, Debug, Default)]
+pub struct Ignored {
+    /// Edits, selections and scrolling.
+    pub typing: bool,
+    /// The commands of all tools but this one.
+    pub commands_except: Option<Arc<str>>,
+}
+
+impl Ignored {
+    fn covers(&self, event: &ToolEvent) -> bool {
+        let is_foreign = |tool: &str| event.is_command_of_another(tool);
+        self.typing && event.is_typing() || self.commands_except.as_deref().is_some_and(is_foreign)
+    }
 }
 
 /// The next item of a backlog.
@@ -256,8 +284,12 @@ impl Backlog {
         for chunk in chunks {
             waiting.push(chunk);
         }
+
+        let is_due = waiting.is_due;
         drop(waiting);
-        self.changed.notify_one();
+        if is_due {
+            self.changed.notify_one();
+        }
     }
 
     /// Drops all chunks and refuses new ones, because the tool has stopped.
@@ -274,10 +306,18 @@ impl Backlog {
         lock(&self.inner).is_closed
     }
 
-    /// Returns how many entries wait.
+    /// Returns how many entries the tool has yet to get to.
     #[must_use]
     pub fn count(&self) -> usize {
-        lock(&self.inner).count
+        let waiting = lock(&self.inner);
+        if waiting.is_due { waiting.count } else { 0 }
+    }
+
+    /// Returns how many entries wait only because the tool ignores them.
+    #[must_use]
+    pub fn ignored_count(&self) -> usize {
+        let waiting = lock(&self.inner);
+        if waiting.is_due { 0 } else { waiting.count }
     }
 
     /// Takes at most one batch.
@@ -285,6 +325,7 @@ impl Backlog {
     pub fn take(&self) -> Option<Next> {
         let mut waiting = lock(&self.inner);
         if std::mem::take(&mut waiting.is_lost) {
+            waiting.is_due = false;
             let (state, upto) = waiting.newest.clone()?;
             return Some(Next::Lost { state, upto });
         }
@@ -299,6 +340,7 @@ impl Backlog {
             chunks.extend(waiting.chunks.pop_front());
         }
         (waiting.count, waiting.len) = (waiting.count - count, waiting.len - len);
+        waiting.is_due &= !waiting.chunks.is_empty();
         Some(Next::Entries(Batch {
             state: Arc::clone(&chunks.last()?.state),
             upto: chunks.last()?.upto,
@@ -306,9 +348,21 @@ impl Backlog {
         }))
     }
 
-    /// Waits until something has been added since the last call.
-    pub async fn wait(&self) {
-        self.changed.notified().await;
+    /// Waits until there is something to take. Ignored entries end the wait only once its task is
+    /// woken for another reason, so that the tool handles that with the newest state.
+    pub async fn wait(&self, ignored: Ignored) {
+        lock(&self.inner).ignored = ignored;
+
+        let mut changed = pin!(self.changed.notified());
+        poll_fn(|context| {
+            let is_notified = changed.as_mut().poll(context).is_ready();
+            if is_notified || !lock(&self.inner).chunks.is_empty() {
+                Poll::Ready(())
+            } else {
+                Poll::Pending
+            }
+        })
+        .await;
     }
 }
 
@@ -324,6 +378,10 @@ impl Waiting {
         }
         self.count += chunk.told.len();
         self.len += chunk.len;
+        self.is_due = self.is_due
+            || self.count > IGNORED_COUNT_MAX
+            || self.len > IGNORED_LEN_MAX
+            || !chunk.told.iter().all(|event| self.ignored.covers(event));
         if self.count > limits::BACKLOG_COUNT_MAX || self.len > limits::BACKLOG_LEN_MAX {
             self.overflow();
         } else {
@@ -335,6 +393,7 @@ impl Waiting {
         self.chunks.clear();
         (self.count, self.len) = (0, 0);
         self.is_lost = true;
+        self.is_due = true;
     }
 }
 

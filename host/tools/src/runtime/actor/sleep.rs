@@ -5,6 +5,7 @@
 
 use std::cell::LazyCell;
 use std::path::Path;
+use std::sync::Arc;
 
 use apex_daemon::channels::tool_channel::Port;
 use apex_replica::ids::Shard;
@@ -26,6 +27,7 @@ use crate::permissions::capability::Cap;
 use crate::runtime::bindings::exports::commands::Command;
 use crate::runtime::events::ToolEvent;
 use crate::runtime::guest::Guest;
+use crate::runtime::replica::Ignored;
 use crate::runtime::storage;
 
 #[derive(Clone, Copy)]
@@ -117,10 +119,17 @@ impl<'a> Sleeper<'a> {
                 biased;
                 () = self.config.stopped() => return Err(End::Stopped),
                 received = connection.receive() => received?,
-                () = self.config.backlog.wait() => {}
+                () = self.config.backlog.wait(self.ignored()) => {}
                 // These concern overlays, and it has none. The origins of commands stay queued.
                 _ = port.receive(&feed.state) => {}
             }
+        }
+    }
+
+    fn ignored(self) -> Ignored {
+        Ignored {
+            typing: !self.triggers.events.contains(&FileEvent::Edit),
+            commands_except: Some(Arc::clone(&self.config.tool.name)),
         }
     }
 
@@ -148,7 +157,11 @@ impl<'a> Sleeper<'a> {
     }
 
     fn command<'e>(self, event: &'e ToolEvent, state: &State) -> Option<&'e Exec> {
-        let (exec, _) = event.exec().filter(|(_, is_lookup)| !is_lookup)?;
+        let (exec, is_lookup) = event.exec()?;
+        if is_lookup || event.is_command_of_another(&self.config.tool.name) {
+            return None;
+        }
+
         let word = exec.text.split_whitespace().next()?;
         let is_declared = self.triggers.commands.contains_key(word);
         is_for(&self.config.tool.name, is_declared, exec, state).then_some(exec)

@@ -47,7 +47,7 @@ use crate::runtime::files::{Changed, Files};
 use crate::runtime::guest::Guest;
 use crate::runtime::imports::HighlightJob;
 use crate::runtime::instance::{Budget, Instance};
-use crate::runtime::replica::Batch;
+use crate::runtime::replica::{Batch, Ignored};
 use crate::runtime::requests::Pending;
 use crate::runtime::side_event::{BatchItem, SideEvent};
 use crate::runtime::stream::ChildEvent;
@@ -263,6 +263,13 @@ impl<'w, 'a> Worker<'w, 'a> {
     }
 
     async fn next_event(&mut self) -> Result<Event, End> {
+        // A dry run prints the tool's reaction to each entry before it adds the next.
+        let needs_all = self.subscription.contains(Shard::Meta) || self.config.is_dry_run();
+        let ignored = Ignored {
+            typing: false,
+            commands_except: (!needs_all).then(|| Arc::clone(&self.config.tool.name)),
+        };
+
         let guest = self.instance.guest();
         let timer = async {
             let started = guest.timers.iter();
@@ -287,7 +294,7 @@ impl<'w, 'a> Worker<'w, 'a> {
             () = self.config.stopped() => Event::Stop,
             () = self.pending.trust.changed() => Event::Trust,
             received = self.connection.receive() => received.map(|()| Event::Mail)?,
-            () = self.config.backlog.wait() => Event::Entries,
+            () = self.config.backlog.wait(ignored) => Event::Entries,
             (ui, message) = self.port.receive(&self.feed.state) => Event::Ui(ui, message),
             event = guest.decorator.event() => Event::Unlogged(vec![event]),
             events = guest.repositories.events() => Event::Unlogged(events),
@@ -496,6 +503,9 @@ impl<'w, 'a> Worker<'w, 'a> {
             let skipped = &self.instance.guest().skipped;
             self.subscription
                 .filter(event, &batch.state, skipped, &mut entries);
+            if event.is_command_of_another(&self.config.tool.name) {
+                continue;
+            }
             match event.exec() {
                 Some((exec, true)) => self.execs.push_lookup(exec.clone(), &batch.state, me),
                 Some((exec, false)) => self.execs.push_command(exec.clone()),

@@ -1,5 +1,9 @@
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::task::{Context, Wake, Waker};
+
 use apex_daemon::channels::shared_buffers::SharedBuffers;
 use apex_replica::ids::BufferId;
+use apex_replica::model::entry::SaveCause;
 use apex_replica::text::Span;
 
 use super::*;
@@ -188,4 +192,47 @@ async fn a_backlog_does_not_keep_its_first_state() {
     let (first, _) = backlog.start().await;
     assert_eq!(text(&first), "");
     assert_eq!(Arc::strong_count(&first), 1);
+}
+
+/// Counts how often a task is woken.
+#[derive(Default)]
+struct Wakes(AtomicUsize);
+
+impl Wake for Wakes {
+    fn wake(self: Arc<Self>) {
+        self.0.fetch_add(1, Ordering::Relaxed);
+    }
+}
+
+#[test]
+fn ignored_entries_wake_no_tool_but_precede_whatever_does() {
+    let (mut script, mut replica) = session();
+    let backlog = begun(&replica);
+    let wakes = Arc::new(Wakes::default());
+    let waker = Waker::from(Arc::clone(&wakes));
+    let mut context = Context::from_waker(&waker);
+    let ignored = Ignored {
+        typing: true,
+        commands_except: None,
+    };
+    // It has been told of its beginning.
+    let first = pin!(backlog.wait(ignored.clone())).poll(&mut context);
+    assert!(first.is_ready());
+
+    for (typed, is_saved, expected) in [(3, false, 0), (3, true, 1), (65, false, 1)] {
+        let mut wait = pin!(backlog.wait(ignored.clone()));
+        assert!(wait.as_mut().poll(&mut context).is_pending());
+        for _ in 0..typed {
+            script.edit(7, Span::at(0), "x");
+        }
+        if is_saved {
+            script.save(7, SaveCause::Load, [0; 32]);
+        }
+        backlog.push(&replica.apply(script.take()).unwrap());
+
+        assert_eq!(wakes.0.swap(0, Ordering::Relaxed), expected, "{typed}");
+        assert_eq!(backlog.count() > 0, expected > 0);
+        assert!(wait.poll(&mut context).is_ready());
+        assert_eq!(entries(backlog.take()).upto, replica.count());
+    }
 }

@@ -136,7 +136,8 @@ impl<'a> Report<'a> {
             memory_len: sum(|status| &*status.memory_len),
             attachments: actors()
                 .filter_map(|(session, actor)| {
-                    let cursor = actor.status.cursor.load(Ordering::Relaxed);
+                    let delivered = actor.status.cursor.load(Ordering::Relaxed);
+                    let cursor = delivered + actor.backlog.ignored_count() as u64;
                     Some((*session, *actor.status.attachment.get()?, cursor))
                 })
                 .collect(),
