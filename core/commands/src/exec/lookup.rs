@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 
 use apex_replica::ids::ViewId;
 use apex_replica::model::card::{Profile, ToolCard};
-use apex_replica::model::records::{TOOL_CARD, TOOLS_UNLISTED};
+use apex_replica::model::records::{TOOL_CARD, TOOL_PROFILE, TOOLS_UNLISTED};
 use apex_replica::model::state::State;
 use apex_replica::model::tool::{Standing, ToolRole};
 use apex_replica::model::{bundled_tools, preset};
@@ -110,6 +110,7 @@ struct Lookup<'a, 'w> {
     word: &'w str,
     view: ViewId,
     site: Site<'a>,
+    /// Only those that mention the word.
     cards: Vec<(&'a str, ToolCard<'a>)>,
 }
 
@@ -120,7 +121,7 @@ impl<'a, 'w> Lookup<'a, 'w> {
             word,
             view,
             site: Site::of_view(state, view),
-            cards: TOOL_CARD.members(state.meta()).collect(),
+            cards: TOOL_CARD.mentioning(word, state.meta()).collect(),
         }
     }
 
@@ -214,9 +215,10 @@ impl<'a, 'w> Lookup<'a, 'w> {
             return None;
         }
 
-        let (tool, _) = self.cards.iter().find(|(tool, card)| {
+        let mut profiles = TOOL_PROFILE.members(self.state.meta());
+        let (tool, _) = profiles.find(|(tool, profile)| {
             matches!(
-                card.profile.standing,
+                profile.standing,
                 Some(Standing::Enabled { is_new: true, .. })
             ) && self.site.starts(tool)
         })?;

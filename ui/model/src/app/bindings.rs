@@ -5,6 +5,8 @@ mod stranded;
 pub(crate) mod tool_keymaps;
 pub(super) mod window_keys;
 
+use std::cell::OnceCell;
+
 use apex_commands::exec::Kind;
 use apex_config::presets::{ROLE_KEYS, STANDARD_KEYS};
 use apex_replica::ids::{Millis, ViewId};
@@ -56,6 +58,8 @@ pub(crate) struct Bindings {
     pub(crate) window: WindowKeys,
     /// They are built on demand, because each command that a tool offers changes them.
     tables: Tables,
+    /// The [`tool_layer`], which is built on demand for the same reason.
+    tool_defaults: OnceCell<Layer>,
     /// The keys that have led to the open part of the menu.
     menu: Option<Vec<char>>,
     /// The key of the row that is selected there, which Enter stands for.
@@ -188,9 +192,20 @@ impl Bindings {
         self.tables.get(ws, self.keymap.actions())
     }
 
+    fn tool_defaults(&self, ws: &Workspace) -> &Layer {
+        self.tool_defaults.get_or_init(|| tool_layer(ws.state()))
+    }
+
     /// Drops the table after a change to the session, unless that is known not to affect it.
     /// Returns whether it did.
     pub(crate) fn outdate_table(&mut self, change: Option<&MetaOp>) -> bool {
+        if matches!(
+            change,
+            None | Some(MetaOp::Setting { .. } | MetaOp::Attach { .. } | MetaOp::Detach { .. })
+        ) {
+            self.tool_defaults.take();
+        }
+
         let is_affected = match change {
             Some(MetaOp::Setting { key, .. }) => {
                 records::COMMAND.parameter(key).is_some()
@@ -762,7 +777,7 @@ impl Bindings {
             if keys == [Key::new(Code::F(2))] && f2_takes_over(ws) {
                 return Some(Lookup::of(Input::Action(Action::TAKE_OVER)));
             }
-            let found = tool_layer(ws.state()).lookup(keys);
+            let found = self.tool_defaults(ws).lookup(keys);
             found.or_else(|| ctrl_shift_v(ws, keys, to).map(Lookup::of))
         });
         if to == Keyboard::Literal

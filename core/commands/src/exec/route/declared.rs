@@ -5,7 +5,7 @@
 
 use alloc::string::String;
 
-use apex_replica::model::card::{Declaration, Occasion};
+use apex_replica::model::card::{Declaration, Occasion, ToolCard};
 use apex_replica::model::meta::Meta;
 use apex_replica::model::records::TOOL_CARD;
 
@@ -15,7 +15,22 @@ use crate::exec::table;
 
 /// Returns the tool, name and declaration of each command that its tool offers, or is about to.
 pub fn offered(meta: &Meta) -> impl Iterator<Item = (&str, String, Declaration)> {
-    TOOL_CARD.members(meta).flat_map(move |(tool, card)| {
+    offered_in(meta, TOOL_CARD.members(meta))
+}
+
+/// Like [`offered`], without the cards that have nothing to do with a command.
+pub(super) fn concerning<'a>(
+    meta: &'a Meta,
+    word: &str,
+) -> impl Iterator<Item = (&'a str, String, Declaration)> {
+    offered_in(meta, TOOL_CARD.mentioning(word, meta))
+}
+
+fn offered_in<'a>(
+    meta: &'a Meta,
+    cards: impl Iterator<Item = (&'a str, ToolCard<'a>)>,
+) -> impl Iterator<Item = (&'a str, String, Declaration)> {
+    cards.flat_map(move |(tool, card)| {
         let is_own = move |name: &str| {
             // If the tool never registers such a name, the command is refused.
             let is_safe_early = is_capitalized(name) && table::find(name).is_none();

@@ -39,7 +39,7 @@ pub fn chain(state: &State, word: &str, view: ViewId) -> Vec<Link> {
     let direct_rank = direct.and_then(|tool| site.rank(tool, role));
 
     let mut ranked = Vec::new();
-    for (tool, name, declared) in declared::offered(meta) {
+    for (tool, name, declared) in declared::concerning(meta, word) {
         if declared.fallback_for.as_deref() == Some(word)
             && let Some(rank) = site.rank(tool, role)
         {
@@ -80,7 +80,7 @@ pub fn chain(state: &State, word: &str, view: ViewId) -> Vec<Link> {
 /// Returns whether another command may follow if this one is declined.
 #[must_use]
 pub fn may_follow(state: &State, word: &str, view: ViewId) -> bool {
-    let mut all = declared::offered(state.meta());
+    let mut all = declared::concerning(state.meta(), word);
     let original = all.find(|(_, name, declared)| name == word && declared.fallback_for.is_some());
     let original = original.and_then(|(.., declared)| declared.fallback_for);
 

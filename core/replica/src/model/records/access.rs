@@ -7,7 +7,6 @@ use core::marker::PhantomData;
 use core::ops::Bound;
 
 use super::codec::Codec;
-use super::spec::parameter;
 use crate::model::entry::{BufferOp, MetaOp, WindowOp};
 
 /// A session's metalog, a buffer or a window.
@@ -120,9 +119,9 @@ impl<V: Codec + ?Sized, Key: AsRef<str>> Record<V, Key> {
 /// Records whose keys differ in a parameter, which is encoded by `K`.
 #[derive(Debug)]
 pub struct Family<K: ?Sized, V: ?Sized> {
-    pattern: &'static str,
-    /// The part of the pattern before `*`.
+    /// The parts of the pattern before and after `*`.
     prefix: &'static str,
+    suffix: &'static str,
     codecs: PhantomData<fn(&K, &V)>,
 }
 
@@ -133,8 +132,8 @@ impl<K: Codec + ?Sized, V: Codec + ?Sized> Family<K, V> {
             star += 1;
         }
         Self {
-            pattern,
             prefix: pattern.split_at(star).0,
+            suffix: pattern.split_at(star + 1).1,
             codecs: PhantomData,
         }
     }
@@ -149,17 +148,16 @@ impl<K: Codec + ?Sized, V: Codec + ?Sized> Family<K, V> {
     /// Returns the same family with another codec for its values.
     pub(super) const fn read_as<Other: ?Sized>(&self) -> Family<K, Other> {
         Family {
-            pattern: self.pattern,
             prefix: self.prefix,
+            suffix: self.suffix,
             codecs: PhantomData,
         }
     }
 
     /// Returns one member.
     pub fn at(&self, parameter: K::Value<'_>) -> Record<V, String> {
-        let suffix = &self.pattern[self.prefix.len() + 1..];
         Record {
-            key: [self.prefix, K::encode(parameter).as_str(), suffix].concat(),
+            key: [self.prefix, K::encode(parameter).as_str(), self.suffix].concat(),
             codec: PhantomData,
         }
     }
@@ -177,7 +175,11 @@ impl<K: Codec + ?Sized, V: Codec + ?Sized> Family<K, V> {
     /// Returns the parameter of a key that belongs to the family.
     #[must_use]
     pub fn parameter<'a>(&self, key: &'a str) -> Option<K::Value<'a>> {
-        K::decode(parameter(self.pattern, key)?)
+        K::decode(self.encoded_parameter(key)?)
+    }
+
+    fn encoded_parameter<'a>(&self, key: &'a str) -> Option<&'a str> {
+        key.strip_prefix(self.prefix)?.strip_suffix(self.suffix)
     }
 
     /// Returns the well-formed members in the order of their keys.
@@ -189,11 +191,23 @@ impl<K: Codec + ?Sized, V: Codec + ?Sized> Family<K, V> {
         settings.filter_map(move |(key, value)| Some((self.parameter(key)?, V::decode(value)?)))
     }
 
+    /// Returns the members whose stored text contains a word. Searching costs far less than
+    /// decoding, so this suits a family of long values that is read for a key press.
+    pub fn mentioning<'a>(
+        self,
+        word: &str,
+        store: &'a impl Store,
+    ) -> impl Iterator<Item = (K::Value<'a>, V::Value<'a>)> {
+        let settings = self.candidates(store);
+        let found = settings.filter(move |(_, value)| value.contains(word));
+        found.filter_map(move |(key, value)| Some((self.parameter(key)?, V::decode(value)?)))
+    }
+
     /// Returns the writes after which the family has exactly the [entries](Record::entry) `wanted`.
     pub fn mirror(&self, store: &impl Store, wanted: &BTreeMap<String, String>) -> Vec<Setting> {
         let stored = store.stored();
         let is_obsolete =
-            |key: &&String| parameter(self.pattern, key).is_some() && !wanted.contains_key(*key);
+            |key: &&String| self.encoded_parameter(key).is_some() && !wanted.contains_key(*key);
         let keys = self.candidates(store).map(|(key, _)| key);
         let keys = keys.filter(is_obsolete).chain(wanted.keys());
         keys.filter(|key| stored.get(*key) != wanted.get(*key))

@@ -81,7 +81,7 @@ impl Spec {
 }
 
 /// Returns the part of a key for which a pattern has `*`.
-pub(super) fn parameter<'a>(pattern: &str, key: &'a str) -> Option<&'a str> {
+fn parameter<'a>(pattern: &str, key: &'a str) -> Option<&'a str> {
     let (prefix, suffix) = pattern.split_once('*')?;
     key.strip_prefix(prefix)?.strip_suffix(suffix)
 }
