@@ -59,6 +59,8 @@ mod clicks;
 
 mod router;
 
+mod inert;
+
 mod actions;
 
 mod waits;
@@ -69,6 +71,7 @@ use std::sync::Arc;
 use apex_commands::exec;
 use apex_replica::ids::{Millis, RequestId};
 use apex_replica::model::buffer::Buffer;
+use apex_replica::model::entry::MetaOp;
 use apex_replica::protocol::request::Request;
 use apex_replica::protocol::{ClientMessage, Hello, ServerMessage};
 use apex_replica::replica::client::{Client, ClientEvent};
@@ -120,6 +123,14 @@ pub fn is_built_in(name: &str) -> bool {
 enum Deferred {
     Nothing,
     Settle,
+    Repaint,
+}
+
+/// What an event may have done to the screen.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Impact {
+    /// Nothing, or only what [`App::take_stale`] reports.
+    None,
     Repaint,
 }
 
@@ -179,15 +190,19 @@ impl App {
     }
 
     /// Handles an event.
-    pub(crate) fn update(&mut self, now: Millis, event: Event) {
+    pub(crate) fn update(&mut self, now: Millis, event: Event) -> Impact {
         self.ws.now = now;
         if let Event::Mouse(report, None) = event {
             if self.router.hover(&mut self.ws, report) {
                 self.run_deferred();
                 self.deferred = Deferred::Repaint;
             }
-            return;
+            return Impact::None;
         }
+
+        // These are frequent. They can end a wait, but seldom change the screen.
+        let is_routine = matches!(event, Event::Message(ServerMessage::Acked(_)) | Event::Rest);
+        let mut is_inert = false;
         let is_input = matches!(
             event,
             Event::Input(_) | Event::Mouse(..) | Event::Browser(BrowserEvent::Pressed(_))
@@ -201,7 +216,7 @@ impl App {
         let is_blank = !ws.session.is_attached() && self.excerpt.shown.is_none();
         match event {
             Event::Input(Input::Mouse(_)) | Event::Mouse(..) if is_blank => {}
-            Event::Message(message) => self.route_message(message),
+            Event::Message(message) => is_inert = self.route_message(message),
             Event::Lost(why) if ws.session.is_attached() => {
                 self.connection.lose(ws, why);
                 self.router.on_disconnected(ws);
@@ -228,10 +243,16 @@ impl App {
         }
         if is_typing && self.router.show_typing(&mut self.ws) {
             self.deferred = Deferred::Settle;
-        } else {
+        } else if !is_inert {
             self.settle();
         }
         self.router.after_event(&mut self.ws, is_input);
+
+        if is_inert || is_routine {
+            Impact::None
+        } else {
+            Impact::Repaint
+        }
     }
 
     /// Sends the first messages of a connection.
@@ -300,7 +321,8 @@ impl App {
         self.router.settle(&mut self.ws);
     }
 
-    fn route_message(&mut self, message: ServerMessage) {
+    /// Returns whether the message was [`inert`].
+    fn route_message(&mut self, message: ServerMessage) -> bool {
         let ws = &mut self.ws;
         let opening = self.router.opening();
         let directory = opening
@@ -308,7 +330,7 @@ impl App {
             .as_deref()
             .filter(|_| !opening.is_over_ssh());
         if self.excerpt.receive(ws, &message, directory) {
-            return;
+            return false;
         }
         if let ServerMessage::Reply { request, answer } = &message {
             ws.session.delivery.on_reply(*request, answer);
@@ -320,30 +342,36 @@ impl App {
             if let Some(why) = connection::on_rejected(ws, error) {
                 self.end(why);
             }
-            return;
+            return false;
         }
         self.connection.save_views(ws, &message);
+        let has_only_events = inert::has_only_events(&message);
         let events = self.router.receive(ws, message);
         if !was_attached && ws.session.is_attached() {
             self.router
                 .on_attached(ws, self.excerpt.shown.take().as_deref());
         }
+
+        let mut is_inert = has_only_events && !events.is_empty();
         for event in &events {
-            self.route_client_event(event);
+            is_inert &= self.route_client_event(event);
         }
+        is_inert
     }
 
-    fn route_client_event(&mut self, event: &ClientEvent) {
+    /// Returns whether the event was [`inert`].
+    fn route_client_event(&mut self, event: &ClientEvent) -> bool {
         let ws = &mut self.ws;
         terminal::attention::receive(ws, event);
         ws.neighbours.receive(&mut ws.session, event);
         if let Some(name) = ws.peers.receive(&mut ws.session, event) {
             ws.info(format!("{name} has left"));
         }
-        if let Some(received) = self
+        let received = self
             .channel
-            .receive(&mut ws.session, &self.connection, event)
-        {
+            .receive(&mut ws.session, &self.connection, event);
+        let is_inert = inert::is_inert(ws, &self.router, event, received.as_ref());
+        if let Some(received) = received {
             if !matches!(received, channel::Received::Message(_)) {
                 self.viewports = Viewports::default();
             }
@@ -355,6 +383,7 @@ impl App {
             _ => {}
         }
         self.router.route_event(ws, event);
+        is_inert
     }
 
     fn end(&mut self, why: String) {
@@ -488,6 +517,14 @@ impl App {
             && !self.ws.session.is_offline()
             && !self.ws.session.delivery.has_stopped()
             && !self.ws.scrolled_back.contains(&self.ws.command_view())
+    }
+
+    /// Returns whether a command for a tool has yet to be sent.
+    pub(crate) fn has_unsent_command(&self) -> bool {
+        self.ws.session.outbox.iter().any(|message| {
+            matches!(message, ClientMessage::MetaRequest { op: MetaOp::Exec(exec), .. }
+                if !exec.is_look)
+        })
     }
 
     /// Returns whether there is idle work for [`Event::Rest`].

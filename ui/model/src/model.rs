@@ -5,10 +5,10 @@ use std::collections::VecDeque;
 
 use apex_replica::ids::Millis;
 use apex_replica::model::state::State;
-use apex_replica::protocol::{ClientMessage, Hello, ServerMessage};
+use apex_replica::protocol::{ClientMessage, Hello};
 use apex_replica::timeouts::Deadline;
 
-use crate::app::{App, Effect, Embed, Event, Exit, Opening, Region};
+use crate::app::{App, Effect, Embed, Event, Exit, Impact, Opening, Region};
 use crate::backoff::Backoff;
 use crate::browser::parts::Controls;
 use crate::layout::Size;
@@ -35,6 +35,8 @@ enum Step {
     /// Send keys to a terminal's program. Its echo will cause the next frame.
     Keys,
     Paint,
+    /// Send a command to its tool, which then works while the frame is built.
+    Command,
 }
 
 #[derive(Debug)]
@@ -113,20 +115,18 @@ impl Model {
             (Event::SpoolFailed(_), _) => self.recorder.suspend(),
             _ => {}
         }
-        self.step = self.step.max(match event {
-            // Acknowledgements and mouse motion are frequent, and seldom change the screen.
-            Event::Message(ServerMessage::Acked(_)) | Event::Mouse(_, None) | Event::Rest => {
-                Step::Send
-            }
-            _ if matches!(self.step, Step::Wait | Step::Keys)
-                && self.app.is_for_program(&event) =>
-            {
-                Step::Keys
-            }
-            _ => Step::Paint,
-        });
+
+        let is_for_program =
+            matches!(self.step, Step::Wait | Step::Keys) && self.app.is_for_program(&event);
         let had_excerpt = self.app.has_excerpt();
-        self.app.update(now, event);
+        let step = match self.app.update(now, event) {
+            Impact::None => Step::Send,
+            Impact::Repaint if is_for_program => Step::Keys,
+            Impact::Repaint if self.app.has_unsent_command() => Step::Command,
+            Impact::Repaint => Step::Paint,
+        };
+        self.step = self.step.max(step);
+
         self.collect();
         self.effects.extend(retry.map(Effect::Reconnect));
         // An excerpt is painted before the snapshot behind it is read.
@@ -143,6 +143,7 @@ impl Model {
                 return effect;
             }
             self.step = match self.step {
+                Step::Command => self.send().max(Step::Paint),
                 Step::Paint | Step::Keys => self.paint(),
                 Step::Send => self.send(),
                 Step::Exit => self.exit(),

@@ -219,6 +219,11 @@ impl Call {
         }
     }
 
+    /// Returns whether some of its steps have arrived, and have yet to be taken.
+    pub(crate) fn has_steps(&self) -> bool {
+        !self.steps.is_empty()
+    }
+
     pub(super) fn deadline(&self) -> Option<Millis> {
         match self.progress {
             Progress::SilentSince(start)

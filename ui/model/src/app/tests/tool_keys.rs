@@ -5,6 +5,7 @@ mod comparisons;
 mod consoles;
 mod every_key;
 mod every_question;
+mod frames;
 mod input;
 mod questions;
 mod refusals;
