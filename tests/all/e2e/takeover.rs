@@ -54,7 +54,8 @@ fn rows(screen: &Screen, path: &Path) -> Option<Vec<String>> {
     let body = all.lines().skip(usize::from(y) + 1);
     let mut rows: Vec<String> = body
         .take_while(|row| row.starts_with(['│', '█']))
-        .map(|row| row.chars().skip(6).collect::<String>())
+        .map(|row| row.trim_start_matches(['│', '█', ' ']))
+        .map(|row| row.split_once(' ').map_or("", |(_number, text)| text))
         .map(|row| row.split("  ").next().unwrap().to_owned())
         .collect();
     while rows.last().is_some_and(String::is_empty) {

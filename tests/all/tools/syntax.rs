@@ -62,9 +62,9 @@ fn the_whole_file_folds_after_every_disruption_and_after_edits() {
     let source = format!("fn near() {{\n  inner();\n}}\n{filler}fn far() {{\n  deep();\n}}\n");
     let check = |editor: &mut Editor, _| {
         editor.ui.keys(TO_START);
-        editor.ui.wait_for("▾    1 fn near");
+        editor.ui.wait_for("▾     1 fn near");
         editor.ui.keys(&format!("\x1bhfa{TO_END}"));
-        editor.ui.wait_for("▸ 2004 fn far");
+        editor.ui.wait_for("▸  2004 fn far");
         editor.ui.wait_gone("deep");
         editor.ui.keys("\x1bhfu");
         editor.ui.wait_for("deep");
@@ -76,11 +76,11 @@ fn the_whole_file_folds_after_every_disruption_and_after_edits() {
     editor
         .ui
         .keys(&format!("{TO_START}\x1b[200~// one\n// two\n\x1b[201~"));
-    editor.ui.wait_for("▾    3 fn near");
+    editor.ui.wait_for("▾     3 fn near");
     editor.ui.point_at("3 fn near");
-    editor.ui.wait_for("▾    1 // one");
+    editor.ui.wait_for("▾     1 // one");
     editor.ui.keys(TO_END);
-    editor.ui.wait_for("▾ 2006 fn far");
+    editor.ui.wait_for("▾  2006 fn far");
 }
 
 #[test]

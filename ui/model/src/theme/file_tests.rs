@@ -128,6 +128,23 @@ fn built_in_themes_load_and_auto_follows_the_terminal() {
 }
 
 #[test]
+fn a_button_has_a_background_and_does_not_look_like_a_comment() {
+    for name in ["light", "dark", "nord", "solarized_light"] {
+        let scheme = load(name, false, FILES).unwrap();
+        for depth in [Depth::True, Depth::Indexed] {
+            let [button, comment] = ["ui.virtual.button", "comment"]
+                .map(|style| scheme.style(Role::default(), &[style.into()], depth));
+            let shown = |colour| depth.shown(to_rgb(colour).unwrap());
+
+            let context = format!("{name} {depth:?}");
+            assert_ne!(shown(button.ground), shown(comment.ground), "{context}");
+            assert_ne!(shown(button.ink), shown(comment.ink), "{context}");
+            assert_eq!(button.attributes, 0, "{context}");
+        }
+    }
+}
+
+#[test]
 fn every_colour_pair_is_readable() {
     for name in ["light", "dark", "acme"] {
         let scheme = load(name, false, FILES).unwrap();

@@ -68,7 +68,8 @@ pub(super) fn line(grid: &mut Grid, place: Rect, line: Virtual<'_>, flow: Flow<'
 /// Paints buttons into the free cells of a row, and returns the cells after them.
 pub(super) fn buttons(grid: &mut Grid, all: &[PlacedButton<'_>], free: Rect, below: Role) -> Rect {
     for button in all {
-        let role = virtual_role(grid, below, button.style);
+        // The style of other virtual text would make it look like a comment.
+        let role = grid.looks.over(below, button.style);
         note(grid, button.area, &button.text, role);
     }
     let end = all.last().map_or(free.x, |button| button.area.right());

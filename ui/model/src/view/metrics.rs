@@ -36,6 +36,8 @@ const NAME_WIDTH_MIN: usize = 16;
 const NUMBERED_WIDTH_MIN: u16 = 24;
 /// The least width of a gutter with signs, line numbers and a gap.
 const NUMBERED_GUTTER_MIN: u16 = 5;
+/// Two signs, such as those of a change and an error, and a gap before the line's number.
+const SIGNS_WIDTH: u16 = 3;
 
 /// The value of the setting `layout`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -241,8 +243,8 @@ impl Options {
         }
         let numbered = |buffer: &Buffer| {
             let digits = u16::try_from(buffer.text().line_count().ilog10() + 1).unwrap_or(0);
-            let sign_count = if self.has_trim { 2 } else { 1 };
-            (sign_count + digits + 1).max(NUMBERED_GUTTER_MIN)
+            let signs_width = if self.has_trim { SIGNS_WIDTH } else { 1 };
+            (signs_width + digits + 1).max(NUMBERED_GUTTER_MIN)
         };
         if let Some(compared) = self
             .comparison_of(view)

@@ -180,20 +180,26 @@ impl<'a> Roles<'a> {
         }
     }
 
-    /// Underlines the diagnostics that touch `visible`, on top of all styles.
+    /// Underlines the diagnostics that touch `visible`, on top of all styles. With `has_trim`, only
+    /// the first line of each, because one about a whole function would bury its code.
     pub(super) fn add_underlines(
         &mut self,
         layers: impl Iterator<Item = &'a Layer>,
         text: &Text,
         visible: Span,
         decor: Decor<'_>,
+        has_trim: bool,
     ) {
         let mut underlines = [const { Vec::new() }; Severity::Error as usize + 1];
         for item in layers.flat_map(|layer| layer.touching(visible)) {
             if let Kind::Diagnostic(severity) = item.kind
                 && is_shown(item, decor)
             {
-                underlines[severity as usize].push((underlined(text, item.at), 0));
+                let mut at = item.at.clamped(text.len());
+                if has_trim {
+                    at.q1 = at.q1.min(text.line_end(at.q0));
+                }
+                underlines[severity as usize].push((underlined(text, at), 0));
             }
         }
         for (name, mut spans) in UNDERLINES.into_iter().zip(underlines) {
@@ -330,7 +336,7 @@ fn underlined(text: &Text, at: Span) -> Span {
     if at.len() > 2 {
         return at;
     }
-    let Span { q0, q1 } = at.clamped(text.len());
+    let Span { q0, q1 } = at;
     match text.char_at(q0) {
         None | Some('\r' | '\n') => Span::new(q0.saturating_sub(1), q1),
         Some(_) => Span::new(q0, q1.max(q0 + 1)),

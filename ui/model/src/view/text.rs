@@ -372,8 +372,10 @@ impl<'a> TextView<'a> {
         }
         if !layers.is_empty() {
             let visible = self.visible(origin, until, height);
-            roles.add_layers(layers, text, visible, self.flow.decor);
-            roles.add_underlines(self.diagnostic_layers(), text, visible, self.flow.decor);
+            let decor = self.flow.decor;
+            let has_trim = self.extras.options.has_trim;
+            roles.add_layers(layers, text, visible, decor);
+            roles.add_underlines(self.diagnostic_layers(), text, visible, decor, has_trim);
         }
         roles
     }

@@ -5,7 +5,7 @@ mod folds;
 mod frames;
 mod random;
 
-use apex_replica::model::decoration::{Item, Kind, Layer, LayerId, Severity};
+use apex_replica::model::decoration::{ButtonPlace, Item, Kind, Layer, LayerId, Severity};
 use apex_replica::protocol::channel::ToUi;
 use apex_replica::text::Text;
 
@@ -265,6 +265,36 @@ fn a_line_shows_its_most_severe_diagnostic_and_then_all_other_notes() {
     let other = rig.item(Kind::Diagnostic(Severity::Error), "b", "worse");
     rig.send_layer("other", "tool", vec![other]);
     assert_eq!(rig.rows(), ["●  1 ab  bad  one  secon…"]);
+}
+
+#[test]
+fn only_the_first_line_of_a_diagnostic_is_underlined() {
+    let error = Kind::Diagnostic(Severity::Error);
+    for (at, expected) in [("b\ncd\ne", [1]), ("\ncd\ne", [1]), ("d\n", [3])] {
+        let mut rig = Rig::new("|ab\ncd\nef");
+        rig.decorate(&[(error, at, "")]);
+        let is_underlined = |cell: &u16| rig.styles(cell % 2, cell / 2) == "diagnostic.error";
+        assert_eq!(Vec::from_iter((0..6).filter(is_underlined)), expected);
+    }
+}
+
+#[test]
+fn two_signs_do_not_touch_the_number_of_their_line() {
+    for count in [9, 99, 999] {
+        let mut rig = Rig::new(&format!("|{}last", "\n".repeat(count - 1)));
+        let error = Kind::Diagnostic(Severity::Error);
+        rig.decorate(&[(Kind::RankedSign(-10), "last", "~"), (error, "last", "")]);
+        rig.keys("Ctrl-End");
+        assert_eq!(rig.rows().pop(), Some(format!("~● {count} last")));
+    }
+}
+
+#[test]
+fn a_button_lacks_the_style_of_other_virtual_text() {
+    let mut rig = Rig::new("|ab");
+    rig.decorate(&[(Kind::Button(ButtonPlace::LineEnd), "ab", "Run\nTest")]);
+    assert_eq!(rig.rows(), ["   1 ab  [Run]"]);
+    assert_eq!(rig.styles(5, 0), "tool");
 }
 
 #[test]

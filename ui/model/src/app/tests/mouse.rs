@@ -111,9 +111,9 @@ fn the_scroll_bar_goes_up_and_down_by_the_same_rows() {
         .body;
     let bar = format!("@{},{}", area.x, area.y + 7);
     world.act(0, &format!("b3 {bar}\nb3 {bar}"));
-    assert_eq!(origin(&world), 14 * 74);
+    assert_eq!(origin(&world), 14 * 73);
     world.act(0, &format!("b1 {bar}"));
-    assert_eq!(origin(&world), 7 * 74);
+    assert_eq!(origin(&world), 7 * 73);
     world.act(0, &format!("b1 {bar}"));
     assert_eq!(origin(&world), 0);
     world.act(0, &format!("b2 @{},{}", area.x, area.y + area.height / 2));

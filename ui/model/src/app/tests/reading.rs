@@ -17,9 +17,9 @@ struct Reader {
 impl Reader {
     /// Opens a text, with these settings, in a view of 20 columns.
     fn new(settings: &[(&str, &str)], source: &str) -> Self {
-        // Line numbers of three digits need one more cell.
-        let is_long = source.matches('\n').count() >= 99;
-        let mut world = World::new(26 + u16::from(is_long), 30);
+        // Each further digit of the line numbers needs one more cell.
+        let further_digits = source.split('\n').count().ilog10();
+        let mut world = World::new(26 + u16::try_from(further_digits).unwrap(), 30);
         let view = ViewId::Body(world.open("/t/f", source));
         let mut reader = Self { world, view };
         for (key, value) in settings {

@@ -93,11 +93,11 @@ fn pinned_rows_never_cover_the_cursor_and_a_click_goes_to_their_line() {
     rig.keys("Ctrl-End");
     for _ in 0..20 {
         rig.keys("Up");
-        assert_eq!(rig.rows()[..2], ["   1 outer", "   2  inner"]);
+        assert_eq!(rig.rows()[..2], ["    1 outer", "    2  inner"]);
     }
     assert_eq!(rig.cursor().unwrap().1, 2);
     rig.wheel(1);
-    assert_eq!(rig.rows()[..2], ["   1 outer", "  19   line 19;"]);
+    assert_eq!(rig.rows()[..2], ["    1 outer", "   19   line 19;"]);
     rig.wheel(5);
     rig.click(3, 1);
     assert!(rig.shown().starts_with("outer\n in|ner"));
@@ -135,7 +135,7 @@ fn paging_passes_no_line_under_pinned_rows() {
             }
             rig.keys(key);
             seen += &rig.screen();
-            assert_eq!(rig.rows()[..2], ["   1 outer", "   2  inner"], "{key}");
+            assert_eq!(rig.rows()[..2], ["    1 outer", "    2  inner"], "{key}");
         }
         assert!(
             (3..40).all(|it| seen.contains(&format!("line {it};"))),

@@ -360,7 +360,7 @@ fn a_header_shows_hidden_signs_and_the_lines_after_a_long_fold_are_decorated() {
         (Kind::LineBelow, "|bad", "hidden too"),
         (Kind::Style, "last", ""),
     ]);
-    assert_eq!(rig.rows(), ["▸●  1 a {  … 502 lines", "  504 last last"]);
+    assert_eq!(rig.rows(), ["▸●   1 a {  … 502 lines", "   504 last last"]);
     assert_eq!(rig.styles(0, 1), "tool");
     rig.act("key Ctrl-F\ntype last");
     let (grid, area) = (rig.world.uis[0].app.grid(), rig.area());
