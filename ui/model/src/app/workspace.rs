@@ -638,6 +638,11 @@ impl Workspace {
             WindowKind::Side if self.state().is_fixed(id) => {
                 miss("this side of the comparison is read-only")
             }
+            WindowKind::File
+                if self.geometry.options.has_status_row && kind::is_printed(buffer) =>
+            {
+                miss("output is read-only; Esc returns to the text")
+            }
             WindowKind::File | WindowKind::Side
                 if self.binaries.protects(id, buffer) && !self.session.is_acme() =>
             {
@@ -737,13 +742,18 @@ impl Workspace {
         let exists = |view: &ViewId| node.state().buffer_of(*view).is_some();
         if !self.focus.as_ref().is_some_and(exists) {
             let was_closed = self.focus.is_some();
-            let previous = self.recent.find(|window| exists(&ViewId::Body(window)));
+            // Output that the user has put away must not return to cover the first screen.
+            let is_put_away = |window| self.geometry.panes.is_behind_first_screen(window);
+            let is_candidate = |window| exists(&ViewId::Body(window)) && !is_put_away(window);
+            let previous = self.recent.find(is_candidate);
             let caller = self.caller.resumed(node.state()).filter(exists);
             let closed = self.focus.and_then(ViewId::window);
             let panes = &self.geometry.panes;
             let terminal =
                 closed.and_then(|closed| panes.next_terminal(node.state(), closed, &self.recent));
-            self.focus = windows::focus_view(node).filter(exists);
+            let can_have_focus =
+                |view: &ViewId| exists(view) && !view.window().is_some_and(is_put_away);
+            self.focus = windows::focus_view(node).filter(can_have_focus);
             self.focus_epoch += 1;
             self.last_window = self.last_window.or(self.focused_window());
 
@@ -760,10 +770,16 @@ impl Workspace {
 
     /// Moves the focus to whatever takes a closed window's place. It is never the session's tag,
     /// where keys that were typed ahead would do harm.
-    fn focus_after_closing(&mut self) {
-        match self.pane_to_focus() {
-            Some(window) => self.set_focus(ViewId::Body(window)),
-            None => self.focus = None,
+    pub(super) fn focus_after_closing(&mut self) {
+        if let Some(window) = self.pane_to_focus() {
+            return self.set_focus(ViewId::Body(window));
+        }
+
+        self.focus = None;
+        self.focus_epoch += 1;
+        if self.session.is_leading() {
+            let result = windows::focus(self.node_mut(), None);
+            self.check(result);
         }
     }
 

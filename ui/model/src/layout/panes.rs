@@ -21,6 +21,8 @@ const PANEL_ROWS_MIN: u16 = 2;
 pub(crate) struct Arrangement {
     /// `None` if the session has only output windows.
     pub(crate) tree: Option<Tree>,
+    /// Whether there is no pane, and the first screen takes that place.
+    pub(crate) has_first_screen: bool,
     pub(crate) panel: Option<WindowId>,
     pub(crate) docks: Docks,
     /// The window that hides all others.
@@ -90,7 +92,7 @@ impl Arrangement {
         let (centre, strip) = (self.docks.centre(area), self.strip());
         let limit = area.height / 5 * 2 + 1;
         let above = match &self.tree {
-            None if self.pair.is_none() => 0,
+            None if self.pair.is_none() && !self.has_first_screen => 0,
             _ if strip.is_empty() => area.height,
             _ => {
                 let rows = self.docks.bottom_rows.unwrap_or_else(|| {

@@ -30,11 +30,10 @@ use crate::browser::parts::{Button, Group, Part};
 use crate::input::control::{Command, Control};
 use crate::input::keymap::Keymap;
 use crate::input::{Direction, Input, Mouse};
-use crate::layout::{Rect, WindowArea};
+use crate::layout::Rect;
 use crate::view::below_top_row;
 use crate::view::floating::start::{File, FilePlace, KeyRow, Line, Page, Section};
 use crate::view::grid::Grid;
-use crate::view::metrics::Layout;
 
 /// The actions and the commands of roles that lead to everything else. A low screen has the first.
 const MAIN_ROWS: [&str; 7] = ["menu", "Files", "Grep", "Tree", "Status", "help", "quit"];
@@ -376,14 +375,15 @@ fn area(ws: &Workspace, listing: Option<WindowId>) -> Option<Rect> {
         return Some(window.area.lowered(tag_rows));
     }
 
-    let whole = below_top_row(geometry.inner_size());
-    let centre = geometry.panes.shown.docks.centre(whole);
-    let is_beside =
-        |window: &WindowArea| window.area.right() <= centre.x || centre.right() <= window.area.x;
-    let is_free = if geometry.options.layout == Layout::Panes {
-        geometry.visible.windows().all(is_beside)
-    } else {
-        geometry.visible.columns.is_empty()
-    };
-    is_free.then_some(centre)
+    let shown = &geometry.panes.shown;
+    if !shown.has_first_screen {
+        return None;
+    }
+
+    let centre = shown.docks.centre(below_top_row(geometry.inner_size()));
+    let areas = geometry.visible.windows().map(|window| window.area);
+    let in_centre = areas.filter(|area| centre.x < area.right() && area.x < centre.right());
+    let bottom = in_centre.map(|area| area.y).min();
+    let height = bottom.map_or(centre.height, |bottom| bottom.saturating_sub(centre.y));
+    (height > 0).then(|| centre.first_rows(height))
 }

@@ -270,6 +270,21 @@ fn a_failed_build_names_the_keys_for_its_errors() {
 }
 
 #[test]
+fn typing_changes_only_the_output_that_is_meant_to_be_edited() {
+    for (name, expected) in [
+        ("/t/+Errors", "1\n2\n3\n"),
+        ("/t/+Build", "1\n2\n3\n"),
+        ("/t/+TestOutput", "1\n2\n3\n"),
+        ("/t/+Commit", "x\n2\n3\n"),
+    ] {
+        let mut world = project(80, 25, &["a"]);
+        print(&mut world, name, "1\n2\n3\n");
+        world.keys("Alt-Down Ctrl-Home Delete x");
+        assert_eq!(world.text_of(name).unwrap(), expected);
+    }
+}
+
+#[test]
 fn output_never_takes_the_panel_or_the_keys_from_the_user() {
     let mut world = project(80, 25, &["a"]);
     print(&mut world, "/t/+Grep", "one\n");
@@ -439,8 +454,9 @@ fn the_focus_stays_visible_and_the_windows_cover_the_screen_whatever_happens() {
             let Size { width, height } = ws.geometry.size;
             let areas = ws.geometry.visible.columns.iter().map(|pane| pane.area);
             let cells: u16 = areas.map(|area| area.width * area.height).sum();
-            assert_eq!(cells == 0, window_count(&world) == 0, "{context}");
-            assert!(cells == 0 || cells == width * (height - 2), "{context}");
+            let is_covered = cells == width * (height - 2);
+            let has_no_file = ws.geometry.panes.catalog.documents.is_empty();
+            assert!(is_covered || has_no_file, "{context}");
             let area = ws.focus.and_then(|view| ws.geometry.text_area(view));
             let is_usable = area.is_some_and(|area| area.height > 0 && area.width > 0);
             assert!(is_usable || ws.focus.is_none(), "{context}");

@@ -305,11 +305,16 @@ pub(crate) fn escape(ws: &mut Workspace) -> bool {
             if panel != view.window() && panel.is_some_and(|id| is_terminal(ws, id)) {
                 return false;
             }
-            // With no pane to return to, the keys that follow would land in the session's tag.
-            if ws.geometry.panes.active().is_some() || ws.comparisons.shown().is_some() {
+            panes::close_panel(ws);
+            ws.focus != Some(view)
+        }
+        None => {
+            let panel = ws.geometry.panes.shown.panel;
+            let closes = panel.is_some_and(|window| !is_terminal(ws, window));
+            if closes {
                 panes::close_panel(ws);
             }
-            ws.focus != Some(view)
+            closes
         }
         _ => false,
     }

@@ -172,7 +172,8 @@ pub(crate) fn close_others(ws: &mut Workspace) -> Result {
 pub(crate) fn close_panel(ws: &mut Workspace) {
     let closed = ws.geometry.panes.shown.panel.take();
     if closed.is_some() && ws.focused_window() == closed {
-        ws.focus_active_pane();
+        ws.focus_after_closing();
+        ws.arrange();
     }
 }
 

@@ -1,7 +1,13 @@
 //! The kinds of window.
 
 use apex_replica::ids::ViewId;
+use apex_replica::model::buffer::{Buffer, is_errors_name};
+use apex_replica::model::entry::BufferKind;
 use apex_replica::model::state::State;
+use apex_replica::protocol::shell::BUILD_WINDOW;
+
+/// Ends the name of a tool's window that is only for reading.
+const OUTPUT_SUFFIX: &str = "Output";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum WindowKind {
@@ -53,4 +59,12 @@ impl WindowKind {
             Self::File | Self::Terminal | Self::List | Self::Side => false,
         }
     }
+}
+
+/// Returns whether a buffer has only what programs have printed. The other windows of tools may be
+/// for editing, as a commit's message is.
+pub(super) fn is_printed(buffer: &Buffer) -> bool {
+    let name = buffer.name();
+    buffer.kind() == BufferKind::Scratch
+        && (is_errors_name(name) || name.ends_with(BUILD_WINDOW) || name.ends_with(OUTPUT_SUFFIX))
 }

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use apex_replica::ids::AttachmentId;
+use apex_replica::model::panel::Side;
 use apex_replica::model::records::TOOL_CARD;
 use apex_replica::protocol::channel::ToolQuestion;
 
@@ -92,11 +93,8 @@ impl Waiting {
     /// That happens only once. On the first screen, the key that opens a file would dismiss the
     /// question just before the file needs it.
     pub(super) fn next_unseen(&self, ws: &Workspace) -> Option<TrustRequest> {
-        let first_screen = ws.geometry.panes.first_screen();
-        let is_on_first_screen = first_screen.is_some() && ws.focused_window() == first_screen;
-
         TrustRequest::all(ws).find(|request| {
-            let is_early = is_on_first_screen && matches!(request.need, Need::Code(_));
+            let is_early = matches!(request.need, Need::Code(_)) && !has_begun_work(ws);
             !is_early && !self.shown_topics.contains(&request.topic()) && request.is_relevant(ws)
         })
     }
@@ -128,4 +126,13 @@ impl Waiting {
             }
         }
     }
+}
+
+/// Returns whether the user has opened a file, or has run a tool that reports at the bottom, as
+/// tests do. This must not depend on the project being known, because a question can arrive sooner.
+fn has_begun_work(ws: &Workspace) -> bool {
+    let panes = &ws.geometry.panes;
+    let has_no_file = panes.shown.has_first_screen || panes.only_listing(ws.state()).is_some();
+    let has_results = panes.shown.docks.at(Side::Bottom).next().is_some();
+    !ws.geometry.options.has_status_row || !has_no_file || has_results
 }

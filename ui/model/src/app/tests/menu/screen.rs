@@ -262,8 +262,29 @@ fn escape_leads_from_the_tree_to_the_first_screen_although_no_window_is_open() {
 }
 
 #[test]
-fn the_question_about_trust_waits_for_the_first_file() {
-    let mut world = first_screen(100, 30);
+fn output_leaves_room_for_the_first_screen_and_stays_closed() {
+    for keys in ["Esc Ctrl-K c Ctrl-K c", "Ctrl-K c Ctrl-K c Esc"] {
+        let mut world = first_screen(100, 30);
+        world.keys("Down Enter");
+        let (name, text) = ("/t/+Errors".into(), "one\ntwo\nthree\n".into());
+        world.propose(vec![Change::Append { name, text }]);
+
+        let (closing, last) = keys.rsplit_once(' ').unwrap();
+        world.keys(closing);
+        assert!(world.screen_has("Recent files"), "{keys}");
+        world.keys(last);
+        world.pass(100);
+        assert!(world.screen_has("Recent files"), "{keys}");
+        assert_eq!(visible(&world, 0), "", "{keys}");
+
+        world.keys("Ctrl-K j");
+        assert_eq!(visible(&world, 0), "*+Errors 100x5");
+        world.keys("Ctrl-K j Down Enter");
+        assert_eq!(visible(&world, 0), "*a.rs 100x28");
+    }
+}
+
+fn ask_for_trust(world: &mut World) {
     let (key, value) = TRUST_QUESTION
         .at((PathDigest::of("/t"), "tree"))
         .entry(Question {
@@ -272,6 +293,27 @@ fn the_question_about_trust_waits_for_the_first_file() {
         });
     world.set(&key, &value);
     world.pass(2000);
+}
+
+#[test]
+fn no_form_of_the_first_screen_asks_about_trust() {
+    let preparations: [fn(&mut World); 3] = [
+        |world| world.uis[0].app.ws.home = None,
+        |world| world.keys("Ctrl-K c"),
+        |world| Tool::start(world).show(world, docking("+tree", Side::Left), " README\n"),
+    ];
+    for (index, prepare) in preparations.into_iter().enumerate() {
+        let mut world = first_screen(100, 30);
+        prepare(&mut world);
+        ask_for_trust(&mut world);
+        assert!(!world.screen_has("Do you trust"), "{index}");
+    }
+}
+
+#[test]
+fn the_question_about_trust_waits_for_the_first_file() {
+    let mut world = first_screen(100, 30);
+    ask_for_trust(&mut world);
     assert!(!world.screen_has("Do you trust"));
 
     world.keys("Down Enter");

@@ -62,6 +62,13 @@ impl Panes {
         self.first_screen
     }
 
+    /// Returns whether a window is hidden output, while no pane is left either.
+    pub(crate) fn is_behind_first_screen(&self, window: WindowId) -> bool {
+        self.shown.has_first_screen
+            && self.shown.panel != Some(window)
+            && self.catalog.outputs.contains(&window)
+    }
+
     /// Returns the terminal that takes the place of a closed window, if that was one too.
     pub(crate) fn next_terminal(
         &self,
@@ -127,8 +134,10 @@ impl Panes {
             self.active = self.hidden(recent);
             self.shown.tree = self.active.map(Tree::Pane);
         }
+        let has_no_pane = self.shown.tree.is_none() && self.shown.pair.is_none();
+        self.shown.has_first_screen = has_no_pane && Options::of(state).has_status_row;
         let has_bottom = docks.iter().any(|docked| docked.side == Side::Bottom);
-        if self.shown.tree.is_none() && self.shown.pair.is_none() && !has_bottom {
+        if has_no_pane && !self.shown.has_first_screen && !has_bottom {
             self.shown.panel = self.shown.panel.or(self.catalog.outputs.last().copied());
         }
         // A console is shown and hidden as its transcript.
