@@ -18,8 +18,10 @@ use crate::sam::regexp::error::RegexpError;
 use crate::sam::regexp::program::Submatches;
 use crate::text::{Span, Text};
 
-/// The characters in a block, which is then extended to the end of its line.
+/// The most characters in a block, which is then extended to the end of its line.
 pub const BLOCK_COUNT: u64 = 1 << 16;
+/// The same for a search's first block. They double from there, so that a near match costs little.
+const FIRST_BLOCK_COUNT: u64 = 128;
 /// Starts the name of an empty group at which a match begins, for vim's `\zs`.
 pub const START_MARK: &str = "__start";
 /// Starts the name of an empty group at which a match ends, for vim's `\ze`.
@@ -187,12 +189,16 @@ impl Matcher {
         );
         let range = self.surroundings(text, wanted);
         let block_at = |q: u64| {
-            let end = text.line_end(q + BLOCK_COUNT).min(range.q1);
+            let count = (q - range.q0).clamp(FIRST_BLOCK_COUNT, BLOCK_COUNT);
+            let end = match q + count {
+                end if end < range.q1 => text.line_end(end).min(range.q1),
+                _ => range.q1,
+            };
             (q <= range.q1).then(|| Span::new(q, if self.is_multiline { range.q1 } else { end }))
         };
         let mut all = Vec::new();
         for block in successors(block_at(range.q0), |block| block_at(block.q1 + 1)) {
-            if block.q0 > range.q0 {
+            if block.q0 - range.q0 >= BLOCK_COUNT {
                 report(block.q0 - range.q0, range.len())?;
             }
             let haystack = Haystack::new(text, block, self.keeps_cr);
