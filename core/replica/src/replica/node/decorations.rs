@@ -5,9 +5,13 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::Node;
-use crate::ids::{AttachmentId, BufferId, SERVER};
+use crate::ids::{AttachmentId, BufferId, SERVER, Version};
 use crate::model::decoration::{Diagnostic, Displaced, Kind, Layer, LayerId, Severity};
 use crate::sort::Sort;
+use crate::text::edit::{Composition, Splice};
+
+/// A layer follows more edits than this as one, because each edit visits all of its items.
+const SEPARATE_COUNT_MAX: usize = 32;
 
 #[derive(Debug)]
 struct Stored {
@@ -29,6 +33,33 @@ impl Stored {
 
     fn shown(&self) -> &Layer {
         self.drafted.as_ref().unwrap_or(&self.layer)
+    }
+
+    /// Moves the layer through the next logged edits. Returns whether Undo has put a sign back.
+    fn follow_log(&mut self, changes: Vec<&[Splice]>) -> bool {
+        // A sign recognizes the inverse of the very edit that displaced it.
+        if self.has_any(&[Kind::Sign]) {
+            let mut is_restored = false;
+            for change in changes {
+                is_restored |= self.displaced.apply(&mut self.layer, change);
+            }
+            return is_restored;
+        }
+
+        if changes.len() <= SEPARATE_COUNT_MAX {
+            for change in changes {
+                self.layer.apply(change);
+            }
+            return false;
+        }
+
+        let version = Version::new(self.layer.version().raw() + changes.len() as u64);
+        let mut whole = Composition::default();
+        for change in changes {
+            whole.push(change.to_vec());
+        }
+        self.layer.follow(&[whole.finish().into()], version);
+        false
     }
 
     /// Moves the layer onto its buffer's draft. Returns whether that has replaced an outdated one.
@@ -99,7 +130,7 @@ impl Store {
     pub fn advance(&mut self, node: &Node) -> Vec<LayerId> {
         let mut removed = Vec::new();
         for (id, stored) in &mut self.layers {
-            let layer = &mut stored.layer;
+            let layer = &stored.layer;
             let state = node.state();
             let changes = match state.buffer(id.buffer) {
                 _ if state.is_private(id.buffer) => None,
@@ -110,12 +141,8 @@ impl Store {
                 removed.push(id.clone());
                 continue;
             };
-            for change in changes {
-                if stored.counts[Kind::Sign.number()] == 0 {
-                    layer.apply(change);
-                } else if stored.displaced.apply(layer, change) {
-                    self.restored.insert(id.clone());
-                }
+            if stored.follow_log(changes) {
+                self.restored.insert(id.clone());
             }
         }
         for id in &removed {
@@ -223,5 +250,51 @@ impl Store {
         }
         found.order_by(|a, b| (&a.name, a.at).cmp(&(&b.name, b.at)));
         found
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use alloc::vec;
+
+    use super::*;
+    use crate::model::decoration::Item;
+    use crate::model::entry::{BufferKind, BufferOp};
+    use crate::model::state::State;
+    use crate::text::Span;
+
+    #[test]
+    fn a_layer_follows_a_burst_of_edits_as_it_follows_each() {
+        let mut node = Node::mirror(AttachmentId::new(1), State::new(), &[], 1);
+        let buffer = node.new_buffer(BufferKind::File, "/f").unwrap();
+        let text = "one two\n".repeat(100);
+        node.append_buffer(buffer, BufferOp::Load { text }).unwrap();
+
+        let second_word = |line: u64| Item {
+            at: Span::new(line * 8 + 4, line * 8 + 7),
+            kind: Kind::Style,
+            style: 0,
+            text: String::new(),
+        };
+        let items = Vec::from_iter((0..100).map(second_word));
+        let layer = Layer::new(node.version_of(buffer), vec![String::new()], items);
+        let id = LayerId {
+            buffer,
+            tool: SERVER,
+            name: String::new(),
+        };
+        let mut eager = Store::default();
+        let mut late = Store::default();
+        eager.set(id.clone(), Some(layer.clone()));
+        late.set(id.clone(), Some(layer));
+
+        for line in 0..50 {
+            let first_word = Span::new(line * 9, line * 9 + 3);
+            node.append_edit(buffer, Splice::new(first_word, "four"), None)
+                .unwrap();
+            eager.advance(&node);
+        }
+        late.advance(&node);
+        assert_eq!(late.get(&id).unwrap(), eager.get(&id).unwrap());
     }
 }
