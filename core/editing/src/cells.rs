@@ -55,6 +55,10 @@ pub(super) fn previous(cx: &Context<'_>, q: u64) -> u64 {
         return q;
     };
     for left in before {
+        // Two printable ASCII characters are two clusters.
+        if start + 1 == q && matches!((left, right), (' '..='~', ' '..='~')) {
+            return start;
+        }
         if !cluster::may_extend(left, right) {
             break;
         }
@@ -103,6 +107,15 @@ fn clusters<'a>(cx: &'a Context<'_>, mut q: u64) -> impl Iterator<Item = Cluster
     let (mut chars, mut text) = (cx.text.chars_from(q).peekable(), String::new());
     from_fn(move || {
         let first = chars.next()?;
+        let is_plain = |c: &char| matches!(c, ' '..='~');
+        if is_plain(&first) && chars.peek().is_some_and(is_plain) {
+            q += 1;
+            return Some(Cluster {
+                end: q,
+                width: Some(1),
+            });
+        }
+
         text.clear();
         text.push(first);
         let is_spelled_out = first.is_control() || first.width() == Some(0) || is_byte(first);

@@ -186,7 +186,15 @@ impl Selections {
 
     /// Replaces each selection, in order.
     #[must_use]
-    pub fn transform(&self, change: impl FnMut(Selection) -> Selection) -> Self {
+    pub fn transform(&self, mut change: impl FnMut(Selection) -> Selection) -> Self {
+        if let [only] = self[..] {
+            let new = change(only);
+            return if new == only {
+                self.clone()
+            } else {
+                new.into()
+            };
+        }
         Self::new(self.iter().copied().map(change), self.primary).unwrap_or_else(|| self.clone())
     }
 
@@ -206,6 +214,11 @@ impl Selections {
     /// Moves every end into the text and out of a BOM or CRLF, where a tool may have put it.
     #[must_use]
     pub fn aligned(&self, text: &Text) -> Self {
+        let is_inside = |span: Span| span.q0 > 0 && span.q1 <= text.len();
+        if text.crlf_count() == 0 && self.spans().all(is_inside) {
+            return self.clone();
+        }
+
         let reader = Reader::new(text);
         self.transform(|selection| {
             let span = reader.align_span(selection.span().clamped(text.len()));

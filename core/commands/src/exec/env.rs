@@ -311,5 +311,5 @@ pub fn is_being_read(client: &Client, buffer: BufferId) -> bool {
         // A lease that this UI has released to another is still recorded as its own.
         it.holder == SERVER || it.holder == node.attachment() && it.pending.is_none()
     });
-    client.can_lead() && !node.leads(shard) && is_coming
+    !node.leads(shard) && is_coming && client.can_lead()
 }

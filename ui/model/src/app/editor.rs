@@ -287,7 +287,7 @@ impl Editor {
             view,
             before,
             after,
-            texts: old_text.zip(shared_text(ws, view)).map(Into::into),
+            texts: old_text.and_then(|old| Some([old, shared_text(ws, view)?])),
         })
     }
 

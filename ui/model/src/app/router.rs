@@ -272,9 +272,7 @@ impl Router {
         if !self.awaits_edit() || input.is_pointer() {
             self.running.move_on(self.overlays.dialogs.is_open());
         }
-        if !self.overlays.has_keyboard() {
-            self.vim.update(ws, &mut self.editor);
-        }
+        self.update_vim_before_keymap(ws);
         let to = self.keyboard(ws, input);
         if let (Input::Key(key), Keyboard::Vim(_) | Keyboard::Literal) = (input, to) {
             self.vim.on_key(ws, *key, !self.bindings.is_in_sequence());
@@ -328,6 +326,19 @@ impl Router {
             (_, Some(input)) => self.macros.record(ws, Step::Input(input), view),
         }
         result
+    }
+
+    /// The parts have settled before a macro's steps, which can only have changed the selections.
+    fn update_vim_before_keymap(&mut self, ws: &mut Workspace) {
+        if self.overlays.has_keyboard() {
+            return;
+        }
+
+        if self.macros.has_begun() {
+            self.vim.follow_selection(ws);
+        } else {
+            self.vim.update(ws, &mut self.editor);
+        }
     }
 
     /// Returns whether an input is Ctrl-C straight after the mouse has selected a terminal's text.
@@ -467,6 +478,10 @@ impl Router {
         }
         if was_searching {
             self.observe_jumps(ws);
+        }
+        // Anything else may leave the file, and vim keys return to the line where it was left.
+        if self.macros.has_begun() && !matches!(input, Input::Vim(_) | Input::Edit(_)) {
+            self.vim.update(ws, &mut self.editor);
         }
         if self.keys().check_input(ws, &input)? {
             return Ok(());

@@ -287,9 +287,10 @@ fn program(ws: &Workspace, view: ViewId) -> Option<(TermId, &Term)> {
 
 /// Returns whether keys go to a program in a terminal window.
 pub(super) fn has_focus(ws: &Workspace) -> bool {
-    ws.session.client.can_lead()
-        && !copy::is_active(ws)
+    ws.session.is_attached()
         && ws.focus.is_some_and(|view| program(ws, view).is_some())
+        && !copy::is_active(ws)
+        && ws.session.client.can_lead()
 }
 
 /// Returns the selection in the terminal whose program has the keys, unless it is empty.

@@ -493,6 +493,15 @@ impl Vim {
             return;
         }
 
+        self.follow_text(ws);
+        self.memory.tabs.update(ws);
+        self.memory.departures.update(ws);
+        self.follow_files(ws);
+    }
+
+    /// The part of [`Self::update`] that is due after a played step. One that changes more than a
+    /// text and its selections has all parts settle.
+    pub(super) fn follow_text(&mut self, ws: &mut Workspace) {
         self.follow_changes(ws);
         self.follow_privacy(ws);
         self.follow_selection(ws);
@@ -516,12 +525,9 @@ impl Vim {
         let changed = ws.node().changed_buffers(&mut self.bookmark, known);
 
         memory.marks.update(ws, &changed);
-        memory.tabs.update(ws);
-        memory.departures.update(ws);
         for list in memory.lists() {
             list.update(ws, &changed);
         }
-        self.follow_files(ws);
 
         for id in changed {
             if ws.state().buffer(id).is_none() {
@@ -542,7 +548,7 @@ impl Vim {
     }
 
     /// Ends Visual mode or takes up the view's selection, if something else has changed that.
-    fn follow_selection(&mut self, ws: &mut Workspace) {
+    pub(super) fn follow_selection(&mut self, ws: &mut Workspace) {
         let State::Visual(visual) = &mut self.state else {
             return;
         };
@@ -620,8 +626,9 @@ impl Vim {
             scene.editor.hold_undo_step(scene.ws);
         }
 
-        // Motions need the present folds, and some need the present window.
-        scene.ws.follow_decorations();
+        if needs_decorations(&scene, command) {
+            scene.ws.follow_decorations();
+        }
         self.scrolling.before(&mut scene, command)?;
 
         // Only the command line that `!` has opened completes that operator.
@@ -679,6 +686,15 @@ impl Vim {
             parts.ws.set_dot(list, row);
         }
     }
+}
+
+/// Motions need the present folds, and some need the present window. Moving all of a file's
+/// decorations at each step of a macro would take quadratic time.
+fn needs_decorations(scene: &Scene<'_>, command: &Command) -> bool {
+    let ignores_window = command.is_textual() || matches!(command.verb, Verb::Ex(_));
+    let has_folds =
+        !scene.ws.outlines.closed(scene.view).is_empty() || scene.ws.comparisons.shown().is_some();
+    has_folds || !(scene.is_playing && ignores_window)
 }
 
 /// Ends the pause of Ctrl-O, unless its one command is still selecting in Visual mode.

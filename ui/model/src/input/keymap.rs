@@ -8,6 +8,8 @@ mod file;
 mod layer;
 mod vim;
 
+use std::borrow::Cow;
+
 use apex_commands::exec::Kind;
 
 pub use self::file::Problem;
@@ -244,7 +246,10 @@ impl Keymap {
         // Every form of a key that is not reserved belongs to the program.
         let mut forms = key.forms().take(if is_terminal { 1 } else { usize::MAX });
         let found = forms.find_map(|key| {
-            let keys = [typed, &[key]].concat();
+            let keys = match typed {
+                [] => Cow::Borrowed(std::slice::from_ref(&key)),
+                _ => Cow::Owned([typed, &[key]].concat()),
+            };
             let mut layers = self.layers(scope, defaults);
             let found = layers.find_map(|layer| layer.lookup(&keys).filter(applies));
             if found.is_some() || is_text || is_terminal {

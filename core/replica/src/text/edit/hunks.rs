@@ -216,11 +216,14 @@ impl Part {
 pub(crate) fn index_before(splices: &[Splice], index: u64) -> Option<u64> {
     let mut moved = Shift::default();
     for splice in splices {
-        match index.checked_sub(moved.forward(splice.at.q0)) {
-            None => break,
-            Some(offset) if offset < splice.count() => return None,
-            Some(_) => moved.pass(splice.at.len(), splice.count()),
+        let Some(offset) = index.checked_sub(moved.forward(splice.at.q0)) else {
+            break;
+        };
+        let count = splice.count();
+        if offset < count {
+            return None;
         }
+        moved.pass(splice.at.len(), count);
     }
     Some(moved.back(index))
 }

@@ -17,8 +17,12 @@ use crate::input::Input;
 
 pub(crate) const STEP_COUNT_MAX: usize = 10_000;
 /// The work between two frames. A step costs one for each selection, and [`STEP_COST`].
-const SLICE_COST: usize = 50_000;
+const SLICE_COST_MIN: usize = 50_000;
+const SLICE_COST_MAX: usize = 8 * SLICE_COST_MIN;
 const STEP_COST: usize = 100;
+/// Each slice ends with a frame, a write to the spool and a message, and a key can stop playing
+/// only then. Slices therefore grow until they take about this long.
+const SLICE_MS: u64 = 20;
 /// Until then, Esc is taken for a key that was typed ahead, rather than a request to stop.
 const PATIENCE_MS: u64 = 500;
 
@@ -37,8 +41,36 @@ struct Playback {
     /// The one undo step of all changes.
     group: Option<GroupId>,
     started: Millis,
-    /// The work done since the last frame.
+    slice: Slice,
+}
+
+/// The steps between two frames.
+#[derive(Debug)]
+struct Slice {
+    started: Millis,
     cost: usize,
+    cost_max: usize,
+}
+
+impl Slice {
+    const fn is_over(&self) -> bool {
+        self.cost >= self.cost_max
+    }
+
+    fn next(&self, now: Millis) -> Self {
+        let cost_max = if now < self.started.after(SLICE_MS / 2) {
+            self.cost_max * 2
+        } else if now > self.started.after(SLICE_MS * 2) {
+            SLICE_COST_MIN
+        } else {
+            self.cost_max
+        };
+        Self {
+            started: now,
+            cost: 0,
+            cost_max: cost_max.min(SLICE_COST_MAX),
+        }
+    }
 }
 
 #[derive(Debug, Default)]
@@ -188,7 +220,11 @@ impl Macros {
             is_recorded: false,
             group: Some(ws.node_mut().new_group()),
             started: ws.now,
-            cost: 0,
+            slice: Slice {
+                started: ws.now,
+                cost: 0,
+                cost_max: SLICE_COST_MIN,
+            },
         });
         queue.play(steps)
     }
@@ -217,12 +253,14 @@ impl Macros {
     /// Returns whether playing has paused to let a frame be painted.
     pub(crate) fn is_paused(&self) -> bool {
         let playback = self.playback.as_ref();
-        playback.is_some_and(|playback| playback.cost >= SLICE_COST)
+        playback.is_some_and(|playback| playback.slice.is_over())
     }
 
-    pub(crate) const fn resume(&mut self) {
-        if let Some(playback) = &mut self.playback {
-            playback.cost = 0;
+    pub(crate) fn resume(&mut self, now: Millis) {
+        if let Some(playback) = &mut self.playback
+            && playback.slice.is_over()
+        {
+            playback.slice = playback.slice.next(now);
         }
     }
 
@@ -230,7 +268,7 @@ impl Macros {
     pub(crate) fn begin_step(&mut self, ws: &mut Workspace) {
         if let Some(playback) = &mut self.playback {
             playback.has_begun = true;
-            playback.cost += STEP_COST + ws.selections(ws.command_view()).len();
+            playback.slice.cost += STEP_COST + ws.selections(ws.command_view()).len();
             ws.node_mut().share_group(playback.group);
         }
     }

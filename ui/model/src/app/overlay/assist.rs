@@ -37,6 +37,7 @@ use crate::app::tools::highlighting::TextColours;
 use crate::app::workspace::Workspace;
 use crate::app::workspace::kind::WindowKind;
 use crate::input::control::Control;
+use crate::input::key::{Code, Key};
 use crate::input::{Action, Edit, Erase, Input, Motion, MouseKind};
 use crate::theme::Mark;
 use crate::view::floating::cursor::Space;
@@ -90,7 +91,7 @@ impl Assist {
         self.follow(cx.ws);
         let is_escape = bound == Some(&Input::Edit(Edit::Escape));
         // With vim keys, Esc is not an edit.
-        if is_escape || input.is_key("Esc") {
+        if is_escape || matches!(input, Input::Key(key) if key.canonical() == Key::new(Code::Esc)) {
             self.dismissal = tools::suggestions::dismiss(cx.ws);
         }
         if self.is_suspended || is_escape && self.is_escape_for_selections(cx.ws) {

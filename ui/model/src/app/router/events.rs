@@ -101,7 +101,7 @@ impl Router {
             Event::Forwarded(Ok(message)) => ws.info(message),
             Event::Failed(error) | Event::Forwarded(Err(error)) => ws.error(&error),
             Event::Due => {
-                self.macros.resume();
+                self.macros.resume(ws.now);
                 if let Some(press) = self.bindings.on_deadline(ws, self.vim.keyboard(ws)) {
                     self.continue_sequence(press);
                 }

@@ -5,9 +5,10 @@ use std::collections::BTreeMap;
 use apex_editing::vi::lines;
 use apex_replica::ids::{BufferId, ViewId};
 use apex_replica::plan::Plan;
-use apex_replica::replica::anchor::{Anchor, Gravity};
+use apex_replica::replica::anchor::{Anchor, Gravity, Revision};
+use apex_replica::replica::node::Node;
 use apex_replica::text::Span;
-use apex_replica::text::edit::Splice;
+use apex_replica::text::edit::{Bias, Mapping, Splice};
 
 use crate::app::failure::{Result, miss};
 use crate::app::workspace::Workspace;
@@ -24,10 +25,34 @@ pub(super) struct Changes {
 
 #[derive(Debug)]
 struct List {
-    /// The oldest first.
-    places: Anchor<Vec<Span>>,
+    /// The oldest first. An anchor would be built anew for each change.
+    places: Vec<u64>,
+    revision: Revision,
     /// The place that was visited last, or their number.
     index: usize,
+}
+
+impl List {
+    fn update(&mut self, node: &Node) {
+        let revision = node.revision(self.revision.buffer());
+        let old = std::mem::replace(&mut self.revision, revision);
+        let Some(edits) = node.edits_since(old) else {
+            let spans = Vec::from_iter(self.places.iter().copied().map(Span::at));
+            let moved = Anchor::new(old, spans, Gravity::Right).get(node);
+            self.places = Vec::from_iter(moved.iter().map(|span| span.q0));
+            return;
+        };
+
+        for splices in &edits {
+            let Some(first) = splices.first() else {
+                continue;
+            };
+            let mapping = Mapping::new(splices);
+            for q in self.places.iter_mut().filter(|q| **q >= first.at.q0) {
+                *q = mapping.map(*q, Bias::Right);
+            }
+        }
+    }
 }
 
 /// The line that was changed last, with its text and the cursor before the first of those changes.
@@ -43,16 +68,18 @@ impl Changes {
     pub(super) fn add(&mut self, ws: &Workspace, view: ViewId, q: u64) -> Option<()> {
         let (id, buffer, _) = ws.text(view)?;
         let line = lines::around(buffer.text(), q);
-        let old = self.lists.get(&id).map(|it| it.places.get(ws.node()));
-        let mut places = old.unwrap_or_default();
-        places.pop_if(|last| (line.q0..=line.q1).contains(&last.q0));
-        places.push(Span::at(q));
+        let list = self.lists.entry(id).or_insert_with(|| List {
+            places: Vec::new(),
+            revision: ws.node().revision(id),
+            index: 0,
+        });
+        list.update(ws.node());
+
+        let places = &mut list.places;
+        places.pop_if(|last| (line.q0..=line.q1).contains(&*last));
+        places.push(q);
         places.drain(..places.len().saturating_sub(PLACE_COUNT_MAX));
-        let list = List {
-            index: places.len(),
-            places: ws.anchor(view, places, Gravity::Right)?,
-        };
-        self.lists.insert(id, list);
+        list.index = places.len();
         Some(())
     }
 
@@ -62,11 +89,11 @@ impl Changes {
         let Some(list) = id.and_then(|id| self.lists.get_mut(&id)) else {
             return miss("the change list is empty");
         };
-        let places = list.places.get(ws.node());
+        list.update(ws.node());
         let index = list
             .index
             .saturating_add_signed(count.try_into().unwrap_or(0));
-        let index = index.min(places.len() - 1);
+        let index = index.min(list.places.len() - 1);
         if index == list.index {
             return miss(if count < 0 {
                 "this is the oldest change"
@@ -75,7 +102,7 @@ impl Changes {
             });
         }
         list.index = index;
-        Ok(places[index].q0)
+        Ok(list.places[index].min(ws.end_of(view)))
     }
 
     /// Keeps the line at `q` before it is changed, unless it is the one that is kept already.

@@ -20,7 +20,9 @@ use crate::input::vim::notation;
 const KEYS: &str = "gf gF gd gD gy gt gT g] g<C-]> g<Tab> gQ q: q/ q? <C-]> <C-^> <C-t> [f ]f \
     [q ]q [Q ]Q [l ]l [L ]L [a ]a [A ]A [b ]b [B ]B [t ]t [T ]T [<C-d> ]<C-d> [<C-i> ]<C-i> \
     [<Tab> ]<Tab>";
-/// The same after Ctrl-W or Ctrl-W `g`, where Ctrl makes no difference.
+/// The characters that start those keys, or a jump to a mark.
+const FIRST_KEYS: &str = "gq[]'`";
+/// The same as [`KEYS`] after Ctrl-W or Ctrl-W `g`, where Ctrl makes no difference.
 const WINDOW_KEYS: &str = "bdfFhijklnpPtTwWx]^";
 
 /// The latest command, if it is meant to leave the file.
@@ -162,6 +164,13 @@ fn leaves_file(keys: &[Key]) -> bool {
         }
         .text();
         return letter.map_or(last.code != Code::Esc, |c| WINDOW_KEYS.contains(c));
+    }
+
+    // This runs for every key of a macro.
+    let may_leave =
+        |first: &Key| first.ctrl || first.text().is_some_and(|c| FIRST_KEYS.contains(c));
+    if !keys.first().is_some_and(may_leave) {
+        return false;
     }
 
     let label = notation::label(keys);

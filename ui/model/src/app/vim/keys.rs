@@ -300,7 +300,12 @@ impl Keys<'_> {
     }
 
     pub(crate) fn run(&mut self, ws: &mut Workspace, view: ViewId, command: &Command) -> Result {
-        self.vim.update(ws, self.editor);
+        if self.macros.has_begun() && command.is_textual() {
+            self.vim.follow_text(ws);
+        } else {
+            self.vim.update(ws, self.editor);
+        }
+
         let (vim, parts) = self.parts(ws);
         let result = vim.run(parts, view, command);
         if !command.is_jump() {

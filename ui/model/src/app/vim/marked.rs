@@ -121,7 +121,7 @@ const fn shifted(span: Span, by: u64) -> Span {
 }
 
 /// Returns a span after some edits, unless one of them is in it or at one of its ends.
-fn untouched(span: Span, edits: &[Splices]) -> Option<Span> {
+pub(super) fn untouched(span: Span, edits: &[Splices]) -> Option<Span> {
     edits.iter().try_fold(span, |span, splices| {
         let is_apart = splices
             .iter()

@@ -9,6 +9,7 @@ use apex_replica::model::buffer::Buffer;
 use apex_replica::replica::anchor::{Anchor, Gravity, Revision};
 use apex_replica::text::{Span, Text};
 
+use super::marked::untouched;
 use crate::app::workspace::Workspace;
 use crate::app::workspace::moved_lines::{self, MovedLines};
 
@@ -76,6 +77,11 @@ impl Spot {
         };
         let old = self.character.last_known().q0;
         let revision = self.character.revision();
+        if let Some(shifted) = self.shifted(ws) {
+            *self = shifted;
+            return;
+        }
+
         self.character.update(ws.node());
         if self.character.revision() == revision {
             return;
@@ -113,6 +119,22 @@ impl Spot {
             let line = lines::content(text, (first() + depth).min(last));
             self.move_to(ws, (line.q0 + column).min(line.q1));
         }
+    }
+
+    /// Returns the spot after the latest edits, if each has changed one other place.
+    fn shifted(&self, ws: &Workspace) -> Option<Self> {
+        let character = *self.character.last_known();
+        let now = ws.node().revision(self.buffer());
+        let is_present = matches!(self.origin, Origin::Present(_)) && !character.is_empty();
+        if !is_present || now == self.character.revision() {
+            return None;
+        }
+
+        let edits = ws.node().edits_since(self.character.revision())?;
+        if edits.iter().any(|splices| splices.len() > 1) {
+            return None;
+        }
+        Self::in_buffer(ws, now, untouched(character, &edits)?.q0)
     }
 
     /// Follows a position in the text at a revision, if lines may have been moved since.

@@ -299,6 +299,31 @@ impl Command {
         }
     }
 
+    /// Returns whether the command needs only the text with its marks and folds, and stays in it.
+    pub(crate) const fn is_textual(&self) -> bool {
+        match self.verb {
+            Verb::Move(to) | Verb::Operate(_, Target::Motion(to, _)) => !matches!(
+                to,
+                Move::ToMark(_)
+                    | Move::Row(_)
+                    | Move::InRow(_)
+                    | Move::Window(_)
+                    | Move::Scroll(..)
+            ),
+            Verb::Select(_) | Verb::Operate(..) => true,
+            Verb::Act(act) => matches!(
+                act,
+                Act::Insert(_)
+                    | Act::InInsert(_)
+                    | Act::Visual(_)
+                    | Act::Escape
+                    | Act::StartOfLine(_)
+                    | Act::NextMarkedLine
+            ),
+            Verb::Ex(_) | Verb::Capture(..) | Verb::Open(..) => false,
+        }
+    }
+
     /// Returns whether the command depends on what the window shows.
     pub(crate) const fn needs_window(&self) -> bool {
         let (Verb::Move(to) | Verb::Operate(_, Target::Motion(to, _))) = self.verb else {

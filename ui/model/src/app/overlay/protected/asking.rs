@@ -206,12 +206,12 @@ impl Asking {
     /// Cancels a command's question for a user who types a command instead, or who quits. Returns
     /// whether the input, given after the key bindings, is such a one.
     pub(super) fn give_way(&mut self, ws: &mut Workspace, bound: Option<&Input>) -> bool {
-        let leaves = bound.is_some_and(|input| {
+        let leaves = |input: &Input| {
             let is_ex = ws.has_vim_keys() && *input == Input::typed(':');
             let quits = input.kind() == Kind::Exit || *input == Input::action("abort-wait");
             is_ex || quits || *input == Input::Action(Action::COMMAND_LINE)
-        });
-        let gives_way = leaves && self.source().is_some_and(Source::is_fleeting);
+        };
+        let gives_way = self.source().is_some_and(Source::is_fleeting) && bound.is_some_and(leaves);
         if gives_way {
             self.cancel(ws);
         }

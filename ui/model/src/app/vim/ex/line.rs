@@ -87,8 +87,15 @@ impl<'a> Line<'a> {
 
 /// Returns whether a name is one of several, each with a `[` after its shortest form.
 pub(super) fn is_among(name: &str, names: &str) -> bool {
-    names.split(' ').any(|full| {
-        let (short, rest) = full.split_once('[').unwrap_or((full, ""));
+    let name = name.as_bytes();
+    // `:global` searches the whole table of commands for each line.
+    let all = names.as_bytes().split(|byte| *byte == b' ');
+    let mut candidates = all.filter(|full| full.first() == name.first());
+    candidates.any(|full| {
+        let (short, rest) = match full.iter().position(|byte| *byte == b'[') {
+            Some(index) => (&full[..index], &full[index + 1..]),
+            None => (full, &[][..]),
+        };
         name.strip_prefix(short)
             .is_some_and(|typed| rest.starts_with(typed))
     })
