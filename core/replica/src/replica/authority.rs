@@ -14,6 +14,7 @@
 //! | `mirrors` | Which clients have entries that the log rejected or lost? |
 //! | `durability` | Which messages must wait for the journal? |
 //! | `reservations` | Which ids and epochs are safe to use? |
+//! | `retention` | Which entries stay in memory? |
 //! | `marks` | Do the replicas agree? |
 //!
 //! The coordination of entries, proposals and leases is in this file. The rest is in `connections`,
@@ -39,6 +40,7 @@ mod recovery;
 mod replay;
 mod requests;
 mod reservations;
+mod retention;
 mod round_trips;
 mod successors;
 mod tool_leases;
@@ -61,6 +63,7 @@ use self::proposals::{Blocked, Decision, Part, Proposals, Route, Router};
 pub use self::replay::RecoverError;
 pub(super) use self::replay::replay_one;
 use self::reservations::Reservations;
+use self::retention::Retention;
 use self::round_trips::RoundTrips;
 use self::turns::Turns;
 use super::judge;
@@ -124,8 +127,7 @@ pub struct Authority {
     hash_marks: HashMarks,
     /// The last entry of each shard that has gone to the journal and the followers.
     published: MruMap<Shard, Seq>,
-    /// How many entries and bytes of each shard stay in memory, for clients that resume.
-    retention: (usize, usize),
+    retention: Retention,
     hash_queries: HashQueries,
 }
 
@@ -170,7 +172,7 @@ impl Authority {
             counter_offset: 0,
             hash_marks: HashMarks::default(),
             published: MruMap::new(),
-            retention: (limits::KEPT_COUNT_MAX, limits::KEPT_LEN_MAX),
+            retention: Retention::new(),
             hash_queries: HashQueries::default(),
         }
     }
@@ -200,7 +202,7 @@ impl Authority {
     /// Limits each shard's entries in memory to `count` entries and `len` bytes, instead of
     /// [`limits::KEPT_COUNT_MAX`] and [`limits::KEPT_LEN_MAX`]. The newest entry always stays.
     pub const fn set_retention(&mut self, count: usize, len: usize) {
-        self.retention = (count, len);
+        self.retention.set_shard_limits(count, len);
     }
 
     /// Returns the session's id.
@@ -462,6 +464,7 @@ impl Authority {
             records.order_by_key(|record| core::cmp::Reverse(record.shard));
         }
         self.distribute(None, records, out);
+        self.retention.expire(&mut self.node);
         self.reservations.renew(&self.node, &mut self.durability);
     }
 
@@ -481,7 +484,7 @@ impl Authority {
             self.proposals.note_entry(&self.node, record);
             self.published.insert(record.shard, record.entry.seq);
             self.hash_marks.pace.note(record.shard, record.bytes.len());
-            self.node.log.bound(record.shard, self.retention);
+            self.retention.note(&mut self.node, record);
             if let Op::Meta(MetaOp::ShardDel(shard)) = &record.entry.op {
                 self.published.remove(shard);
                 self.hash_marks.pace.clear(*shard);

@@ -20,6 +20,7 @@ mod recovering;
 mod rejoining;
 mod replaying;
 mod restarts;
+mod retaining;
 mod rewriting;
 mod samples;
 mod tools;

@@ -140,6 +140,14 @@ impl Node {
         self.recent.insert(id, recent);
     }
 
+    /// Drops a buffer's changes up to and including an entry. Edits of the versions before them
+    /// can no longer be rebased.
+    pub(in crate::replica) fn forget_changes_upto(&mut self, id: BufferId, upto: Seq) {
+        if let Some(recent) = self.recent.get_mut(&id) {
+            recent.drop_upto(upto);
+        }
+    }
+
     /// Drops the changes of an entry that was rolled back.
     pub(in crate::replica) fn forget_change(&mut self, id: BufferId, seq: Seq) {
         let Some(recent) = self.recent.get_mut(&id) else {

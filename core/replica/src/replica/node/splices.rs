@@ -102,11 +102,22 @@ impl Recent {
         while (self.len > limits::RECENT_LEN_MAX || self.changes.len() >= limits::RECENT_COUNT_MAX)
             && let Some(old) = self.changes.pop_front()
         {
-            self.len -= len(&old.splices);
-            self.dropped = old.seq;
-            self.floor = self.floor.next();
+            self.note_dropped(&old);
         }
         self.changes.push_back(change);
+    }
+
+    /// Drops the changes of the entries up to and including `upto`.
+    pub(super) fn drop_upto(&mut self, upto: Seq) {
+        while let Some(old) = self.changes.pop_front_if(|change| change.seq <= upto) {
+            self.note_dropped(&old);
+        }
+    }
+
+    fn note_dropped(&mut self, old: &Applied) {
+        self.len -= len(&old.splices);
+        self.dropped = old.seq;
+        self.floor = self.floor.next();
     }
 }
 
