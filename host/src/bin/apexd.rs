@@ -261,6 +261,7 @@ fn serve(
         .worker_threads(2)
         .thread_name("apexd")
         .on_thread_park(apex_sys::allocator::free_empty_pages)
+        .thread_keep_alive(apex_sys::allocator::IDLE_THREAD_WAIT)
         // A session that loads a large file is always ready to run. The default of 61 task polls
         // between two polls of the sockets would delay every other client.
         .event_interval(4)

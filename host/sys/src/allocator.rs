@@ -13,6 +13,10 @@ use mimalloc as _;
 
 /// The least time between two releases. Memory that is needed again at once is cheaper to keep.
 const RELEASE_DELAY: Duration = Duration::from_secs(2);
+/// How long a pool's thread for blocking work waits for more. It cannot free its pages while it
+/// waits, so it exits before the next release, instead of after tokio's ten seconds. A pool that
+/// gets some work in that time would otherwise keep every thread of its busiest moment.
+pub const IDLE_THREAD_WAIT: Duration = Duration::from_secs(1);
 /// The least time between two looks at the pages of one thread.
 const COLLECT_INTERVAL: Duration = Duration::from_millis(250);
 

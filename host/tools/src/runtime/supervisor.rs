@@ -112,6 +112,7 @@ impl Workers {
             .worker_threads(WORKER_COUNT)
             .thread_name("apex-tool")
             .on_thread_park(allocator::free_empty_pages)
+            .thread_keep_alive(allocator::IDLE_THREAD_WAIT)
             .enable_all()
             .build()?;
         Ok(Self {
