@@ -42,7 +42,7 @@ const LANGUAGE_TOOLS: [&str; 2] = ["org.apex.fmt", "org.apex.lsp"];
 pub(crate) static RECEIPTS: OnceLock<Receipts> = OnceLock::new();
 
 /// Returns whether a component, given by its manifest and hash, ships with this daemon.
-pub(super) fn is_bundled(manifest: &Manifest, sha256: &str) -> bool {
+pub(super) fn is_bundled(manifest: &Manifest, manifest_text: &str, sha256: &str) -> bool {
     if !is_in_history(&manifest.id) {
         return false;
     }
@@ -52,9 +52,12 @@ pub(super) fn is_bundled(manifest: &Manifest, sha256: &str) -> bool {
         return false;
     };
     let receipts = RECEIPTS.get().cloned().unwrap_or_default();
+    // Every start asks this of each bundled tool, and parsing takes half a millisecond.
+    let is_equivalent =
+        |text: String| text == manifest_text || Manifest::parse(&text).as_ref() == Ok(manifest);
     let has_copy = |directory: &PathBuf| {
         let text = fs::read_to_string(directory.join(format!("{name}.toml")));
-        text.is_ok_and(|text| Manifest::parse(&text).as_ref() == Ok(manifest))
+        text.is_ok_and(is_equivalent)
             && receipts
                 .outline(&directory.join(format!("{name}.wasm")))
                 .is_ok_and(|(own, _)| own == sha256)
@@ -76,9 +79,13 @@ pub(super) fn is_original(manifest: &Manifest, path: &Path) -> bool {
 }
 
 /// Returns what a component is granted before the user has answered, if anything.
-pub(super) fn default_extent(manifest: &Manifest, sha256: &str) -> Option<Extent> {
+pub(super) fn default_extent(
+    manifest: &Manifest,
+    manifest_text: &str,
+    sha256: &str,
+) -> Option<Extent> {
     let (_, extent) = DEFAULTS.iter().find(|(id, _)| *id == manifest.id)?;
-    is_bundled(manifest, sha256).then_some(*extent)
+    is_bundled(manifest, manifest_text, sha256).then_some(*extent)
 }
 
 /// Returns what the answer for the earlier version with this digest means for a manifest, unless

@@ -56,9 +56,15 @@ impl Owner {
     }
 
     fn find_directory(&self) -> PathBuf {
-        let (manifest, id) = (&self.package.manifest, &self.package.manifest.id);
+        let Package {
+            sha256: version,
+            manifest,
+            manifest_text,
+        } = &*self.package;
+        let id = &manifest.id;
+
         // A bundled tool moves with the daemon, and no other origin is empty.
-        let origin = match bundled::is_bundled(manifest, &self.package.sha256) {
+        let origin = match bundled::is_bundled(manifest, manifest_text, version) {
             true => Path::new(""),
             false => &self.origin,
         };

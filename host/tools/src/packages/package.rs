@@ -85,7 +85,7 @@ impl Package {
         let mut known = lock(&KNOWN);
         if !known.contains(self)
             && (bundled::is_original(&self.manifest, path)
-                || bundled::is_bundled(&self.manifest, &self.sha256))
+                || bundled::is_bundled(&self.manifest, &self.manifest_text, &self.sha256))
         {
             known.push(self.clone());
         }
@@ -126,10 +126,10 @@ impl Applicant for Package {
 
     fn inherit(&self, earlier_permissions: &str, answer: Extent) -> Option<Extent> {
         bundled::inherit(&self.manifest, earlier_permissions, answer)
-            .filter(|_| bundled::is_bundled(&self.manifest, &self.sha256))
+            .filter(|_| bundled::is_bundled(&self.manifest, &self.manifest_text, &self.sha256))
     }
 
     fn default_extent(&self) -> Option<Extent> {
-        bundled::default_extent(&self.manifest, &self.sha256)
+        bundled::default_extent(&self.manifest, &self.manifest_text, &self.sha256)
     }
 }
