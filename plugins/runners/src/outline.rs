@@ -38,29 +38,41 @@ impl Line<'_> {
     }
 }
 
+/// Returns the parts of a runner that decide on which lines [`scan`] finds items.
+pub fn rules(runner: &Runner) -> (Naming, [Option<&str>; 3]) {
+    let patterns = [&runner.find_test, &runner.find_group, &runner.find_ignore];
+    let texts = patterns.map(|pattern| Some(pattern.as_ref()?.0.as_str()));
+    (runner.naming, texts)
+}
+
 /// Returns the items in the order of the text. `file` has the names that they all start with.
 pub fn scan(runner: &Runner, file: &Test, text: &str) -> Vec<Item> {
+    let mut matches = Vec::new();
+    for (pattern, is_group) in [(&runner.find_group, true), (&runner.find_test, false)] {
+        for captures in pattern.iter().flat_map(|it| it.0.captures_iter(text)) {
+            let mut groups = captures.iter().flatten();
+            let whole = groups.next().expect("group 0 is the match");
+            matches.push((whole, groups.next(), is_group));
+        }
+    }
+    // Finding the comments and strings is most of the work.
+    if matches.is_empty() {
+        return Vec::new();
+    }
+
     let ignored = runner
         .find_ignore
         .iter()
         .flat_map(|it| it.0.find_iter(text));
     let lines = lines(text, ignored.map(|it| it.range()));
     let line_of = |offset| lines.partition_point(|it| it.offset <= offset) - 1;
+
     let mut found = Vec::new();
-    for (pattern, is_group) in [(&runner.find_group, true), (&runner.find_test, false)] {
-        for captures in pattern.iter().flat_map(|it| it.0.captures_iter(text)) {
-            let mut groups = captures.iter().flatten();
-            let whole = groups.next().expect("group 0 is the match");
-            let first = line_of(whole.start());
-            if !lines[first].code.is_empty() {
-                let name = groups.next();
-                found.push((
-                    line_of(name.unwrap_or(whole).start()),
-                    first,
-                    name,
-                    is_group,
-                ));
-            }
+    for (whole, name, is_group) in matches {
+        let first = line_of(whole.start());
+        if !lines[first].code.is_empty() {
+            let line = line_of(name.unwrap_or(whole).start());
+            found.push((line, first, name, is_group));
         }
     }
     found.sort_by_key(|it| it.0);

@@ -42,6 +42,18 @@ impl Source {
         outline::scan(&self.package.runner, &self.group, text)
     }
 
+    /// Returns whether anything in a text looks like a test, which is far cheaper than its items.
+    pub fn may_have_test(&self, text: &str) -> bool {
+        let text = text.trim_start_matches('\u{feff}');
+        let pattern = self.package.runner.find_test.as_ref();
+        pattern.is_some_and(|pattern| pattern.0.is_match(text))
+    }
+
+    /// Returns whether another source has its items on the same lines of any text.
+    pub fn finds_same_items(&self, other: &Self) -> bool {
+        outline::rules(&self.package.runner) == outline::rules(&other.package.runner)
+    }
+
     /// Returns the innermost test or group around a line.
     pub fn test_at(&self, text: &str, line: usize) -> Option<Test> {
         let mut items = self.items(text).into_iter();

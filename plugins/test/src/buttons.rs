@@ -1,11 +1,15 @@
 //! The button after each test in the visible files. It needs no earlier run.
+//!
+//! Searching a few thousand lines for tests costs as much as dozens of keys. So it waits until the
+//! user rests, while apex moves the buttons, and the same text is not searched twice.
 
 use std::collections::BTreeMap;
+use std::rc::Rc;
+use std::time::Duration;
 
 use apex_sdk::decorations::{self, Button, ButtonPlace};
-use apex_sdk::{
-    BufferId, BufferInfo, Event, Result, config, files, identity, session, tasks, viewports,
-};
+use apex_sdk::tasks::{self, Task};
+use apex_sdk::{BufferId, BufferInfo, Event, Result, config, files, identity, session, viewports};
 use runners::{Naming, Runners, Source};
 
 use crate::document::real_path;
@@ -17,14 +21,13 @@ pub const AT_BUTTON: &str = "--button";
 const LAYER: &str = "buttons";
 /// A UI moves every button of a file with each key.
 const BUTTON_COUNT_MAX: usize = 1000;
-/// Typing causes one search for tests in this time. Meanwhile apex moves the buttons.
-const DELAY_MS: u64 = 300;
+/// Longer than the gaps between the keys of a slow typist.
+const REST: Duration = Duration::from_secs(1);
 
 #[derive(Default)]
 pub struct Buttons {
     files: BTreeMap<BufferId, File>,
-    /// The event that ends the delay.
-    delay: Option<Event>,
+    rest: Task<()>,
 }
 
 #[derive(Default)]
@@ -35,6 +38,7 @@ struct File {
     is_classified: bool,
     /// The version that was last searched.
     version: Option<u64>,
+    awaits_rest: bool,
     has_buttons: bool,
 }
 
@@ -44,47 +48,62 @@ impl Buttons {
         file.is_none_or(|file| file.source.is_some())
     }
 
-    pub fn handle(&mut self, event: &Event) -> Result {
-        self.delay.take_if(|end| *end == *event);
-        let buffer = match event {
-            Event::Closed(buffer) => {
-                self.files.remove(buffer);
-                return Ok(());
+    pub fn handle(&mut self, event: &Rc<Event>) {
+        if self.rest.handle(event).is_some() {
+            for file in self.files.values_mut() {
+                file.awaits_rest = false;
             }
+        }
+
+        match &**event {
+            Event::Closed(buffer) => drop(self.files.remove(buffer)),
             Event::Edited(edit) => {
-                let file = self.files.get(&edit.buffer);
-                if self.delay.is_none() && file.is_some_and(|file| file.source.is_some()) {
-                    self.delay = Some(tasks::timer(DELAY_MS)?);
+                if let Some(file) = self.files.get_mut(&edit.buffer)
+                    && file.source.is_some()
+                {
+                    // Without a timer, the sleep ends at once.
+                    file.awaits_rest = self.rest.start(tasks::sleep(REST)).is_none();
                 }
-                return Ok(());
             }
-            Event::Reset(buffer) | Event::BufferSetting(buffer) => *buffer,
-            Event::Named(named) => named.buffer,
-            Event::Saved(saved) => saved.buffer,
-            _ => return Ok(()),
-        };
-        self.files.entry(buffer).or_default().is_classified = false;
+            Event::Reset(buffer) => self.reclassify(*buffer).version = None,
+            Event::BufferSetting(buffer) => _ = self.reclassify(*buffer),
+            Event::Named(named) => _ = self.reclassify(named.buffer),
+            Event::Saved(saved) => _ = self.reclassify(saved.buffer),
+            _ => {}
+        }
+    }
+
+    /// Brings the buttons of the visible files up to date, except in those that are being edited.
+    pub fn flush(&mut self) -> Result {
+        for viewport in viewports::visible() {
+            let file = self.files.entry(viewport.buffer).or_default();
+            if !file.awaits_rest {
+                file.update(&session::buffer(viewport.buffer)?)?;
+            }
+        }
         Ok(())
     }
 
-    /// Brings the buttons of the visible files up to date, unless the user is typing.
-    pub fn flush(&mut self) -> Result {
-        if self.delay.is_some() {
-            return Ok(());
-        }
-        for viewport in viewports::visible() {
-            let buffer = session::buffer(viewport.buffer)?;
-            self.files.entry(buffer.id).or_default().update(&buffer)?;
-        }
-        Ok(())
+    fn reclassify(&mut self, buffer: BufferId) -> &mut File {
+        let file = self.files.entry(buffer).or_default();
+        file.is_classified = false;
+        file
     }
 }
 
 impl File {
-    fn update(&mut self, buffer: &BufferInfo) -> Result {
-        if !std::mem::replace(&mut self.is_classified, true) {
-            self.source = source_of(buffer);
+    fn classify(&mut self, source: Option<Source>) {
+        let both = self.source.as_ref().zip(source.as_ref());
+        if !both.is_some_and(|(old, new)| old.finds_same_items(new)) {
             self.version = None;
+        }
+        self.source = source;
+        self.is_classified = true;
+    }
+
+    fn update(&mut self, buffer: &BufferInfo) -> Result {
+        if !self.is_classified {
+            self.classify(source_of(buffer));
         }
         if self.version.replace(buffer.version) == Some(buffer.version) {
             return Ok(());
@@ -120,14 +139,17 @@ fn source_of(buffer: &BufferInfo) -> Option<Source> {
 }
 
 fn find(source: &Source, text: &str) -> Vec<Button> {
-    let lines = line_spans(text);
-    let items = source.items(text);
     // Any class could be a group of tests, but most files have none.
     let groups_are_classes = matches!(source.package.runner.naming, Naming::Pytest | Naming::Java);
+    if groups_are_classes && !source.may_have_test(text) {
+        return Vec::new();
+    }
+    let items = source.items(text);
     if groups_are_classes && items.iter().all(|item| item.test.is_group) {
         return Vec::new();
     }
 
+    let lines = line_spans(text);
     let buttons = items.into_iter().take(BUTTON_COUNT_MAX).map(|item| Button {
         at: lines[item.line],
         place: ButtonPlace::LineEnd,
@@ -135,4 +157,39 @@ fn find(source: &Source, text: &str) -> Vec<Button> {
         command: format!("Test {AT_BUTTON}"),
     });
     buttons.collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use runners::{Package, Runner, Test};
+
+    use super::*;
+
+    fn source(find_test: &str) -> Source {
+        let runner = Runner {
+            find_test: Some(find_test.to_owned().try_into().unwrap()),
+            ..Runner::default()
+        };
+        let package = Package {
+            runner: Rc::new(runner),
+            directory: "/p".into(),
+        };
+        let group = Test {
+            unit: "a.py".into(),
+            names: Vec::new(),
+            is_group: true,
+        };
+        Source { package, group }
+    }
+
+    #[test]
+    fn a_saved_file_is_searched_again_only_if_its_runner_has_changed() {
+        let mut file = File::default();
+        let mut search_count = 0;
+        for pattern in ["^def", "^def", "^def", "^fn"] {
+            file.classify(Some(source(pattern)));
+            search_count += usize::from(file.version.replace(7).is_none());
+        }
+        assert_eq!(search_count, 2);
+    }
 }

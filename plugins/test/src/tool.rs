@@ -99,7 +99,8 @@ impl Tool for Tests {
     fn event(&mut self, event: Event) -> Result {
         let event = Rc::new(event);
         self.projects.values_mut().for_each(|it| it.handle(&event));
-        self.buttons.handle(&event)
+        self.buttons.handle(&event);
+        Ok(())
     }
 
     fn flush(&mut self) -> Result {
