@@ -224,14 +224,19 @@ fn open_roots(state: &State) -> impl Iterator<Item = PathBuf> {
     let bodies = state
         .windows()
         .filter_map(|(id, _)| state.buffer(state.buffer_of(ViewId::Body(id))?));
-    let directories: BTreeSet<&str> = bodies
+    let directories = bodies
         .filter(|buffer| matches!(buffer.kind(), BufferKind::File | BufferKind::Directory))
-        .map(|buffer| directory(buffer.name()))
-        .chain(state.project_folders())
-        .filter(|name| name.starts_with('/'))
-        .collect();
+        .map(|buffer| directory(buffer.name()));
+
+    // Nearly every path is in the session's project, and its check then visits no window.
+    roots_of(state.project_folders().into_iter().chain(directories))
+}
+
+/// Returns the root of each distinct directory, which is looked up on the disk only when needed.
+fn roots_of<'a>(directories: impl Iterator<Item = &'a str>) -> impl Iterator<Item = PathBuf> {
+    let mut seen = BTreeSet::new();
     directories
-        .into_iter()
+        .filter(move |name| name.starts_with('/') && seen.insert(*name))
         .filter_map(|name| project::root(&paths::canonical(name)).map(Path::to_owned))
 }
 
@@ -239,4 +244,19 @@ fn open_roots(state: &State) -> impl Iterator<Item = PathBuf> {
 pub(in crate::runtime::imports) fn daemon_state(identity: &Identity) -> Result<State> {
     let state = identity.port.state();
     state.ok_or_else(|| Code::Retry.error("the session is busy; try again"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn finding_the_first_root_visits_no_other_directory() {
+        let mut visit_count = 0;
+        let directories = ["/missing/z/", "/missing/a/", "/missing/b/"].into_iter();
+        let first = roots_of(directories.inspect(|_| visit_count += 1)).next();
+
+        assert_eq!(first.as_deref(), Some(Path::new("/missing/z")));
+        assert_eq!(visit_count, 1);
+    }
 }
