@@ -14,6 +14,8 @@ use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
+use apex_replica::bytes::Bytes;
+use apex_replica::ids::Shard;
 use apex_replica::protocol::wire::{self, Frames, Preamble, WireError};
 use apex_replica::protocol::{ClientMessage, HEARTBEAT, ServerMessage};
 use apex_replica::timeouts::Deadline;
@@ -62,6 +64,8 @@ pub(crate) const OUT_COUNT_MAX: usize = 1 << 16;
 const OUT_LEN_MAX: usize = 4 << 20;
 /// Bytes read at once: what a Unix socket holds by default.
 const READ_LEN: usize = 208 << 10;
+/// The metalog's entries after which no further message is joined to them.
+const JOINED_COUNT_MAX: usize = 4096;
 /// How often to come again to a daemon that ended before it said a word, and after how many
 /// milliseconds each time: another one may be taking its place.
 const ENDED_COUNT_MAX: u32 = 25;
@@ -75,6 +79,8 @@ pub struct Link {
     peer: Preamble,
     frames: Frames,
     chunk: Box<[u8]>,
+    /// What has been read in search of a message to join, and comes next.
+    ahead: Option<Result<ServerMessage, LinkError>>,
     /// Empty only if nothing waits at all.
     out: VecDeque<u8>,
     /// What comes behind that.
@@ -133,6 +139,7 @@ impl Link {
             peer: Preamble::new(""),
             frames: Frames::default(),
             chunk: vec![0; READ_LEN].into_boxed_slice(),
+            ahead: None,
             out: VecDeque::new(),
             waiting: VecDeque::new(),
             write_error: None,
@@ -224,7 +231,11 @@ impl Link {
     ///
     /// # Errors
     /// As [`Self::receive`].
-    pub(crate) fn try_receive(&mut self) -> Result<Option<ServerMessage>, LinkError> {
+    fn try_receive(&mut self) -> Result<Option<ServerMessage>, LinkError> {
+        if let Some(ahead) = self.ahead.take() {
+            return ahead.map(Some);
+        }
+
         loop {
             match self.frames.next_server()? {
                 Some(ServerMessage::Pong(HEARTBEAT)) => continue,
@@ -240,6 +251,28 @@ impl Link {
                 *heartbeat = Heartbeat::start();
             }
         }
+    }
+
+    /// Like [`Self::try_receive`], but joins consecutive messages with entries of the metalog.
+    ///
+    /// When another UI takes the lead, each window's leases move in messages of their own. A UI
+    /// examines every window after such a message, so one at a time they take quadratic time.
+    pub(crate) fn try_receive_joined(&mut self) -> Result<Option<ServerMessage>, LinkError> {
+        let mut entries = match self.try_receive()? {
+            Some(ServerMessage::Entries(entries)) if is_metalog(&entries) => entries,
+            other => return Ok(other),
+        };
+
+        while entries.len() < JOINED_COUNT_MAX {
+            match self.try_receive() {
+                Ok(Some(ServerMessage::Entries(more))) if is_metalog(&more) => entries.extend(more),
+                other => {
+                    self.ahead = other.transpose();
+                    break;
+                }
+            }
+        }
+        Ok(Some(ServerMessage::Entries(entries)))
     }
 
     /// Sends a message: at once as far as the socket takes it, the rest while somebody receives
@@ -356,6 +389,10 @@ impl fmt::Debug for Link {
             .field("out_len", &self.out.len())
             .finish_non_exhaustive()
     }
+}
+
+fn is_metalog(entries: &[(Shard, Bytes)]) -> bool {
+    entries.iter().all(|(shard, _)| *shard == Shard::Meta)
 }
 
 /// Connects to whatever listens in a runtime directory, without a word.
@@ -560,6 +597,27 @@ mod tests {
         drop(stream);
         assert_eq!(link.receive().await.unwrap(), ServerMessage::Pong(2));
         assert!(matches!(link.receive().await, Err(LinkError::Closed(None))));
+    }
+
+    #[tokio::test]
+    async fn a_run_of_the_metalogs_entries_is_one_message_and_nothing_overtakes_it() {
+        let entries = |shard, numbers: std::ops::Range<u8>| {
+            let all = numbers.map(|number| (shard, Bytes::from(vec![number])));
+            ServerMessage::Entries(all.collect())
+        };
+        let mut sent = Vec::from_iter((0..50).map(|index| entries(Shard::Meta, index..index + 1)));
+        let rest = [entries(Shard::Layout, 0..1), entries(Shard::Meta, 50..51)];
+        sent.extend(rest.clone());
+
+        let fake = Fake::new();
+        let mut greeting = theirs().encode();
+        greeting.extend(sent.iter().flat_map(wire::encode_server));
+        let (link, _stream) = fake.connect(&greeting).await;
+        let mut link = link.unwrap();
+
+        let received = Vec::from_iter(std::iter::from_fn(|| link.try_receive_joined().unwrap()));
+        assert_eq!(received[0], entries(Shard::Meta, 0..50));
+        assert_eq!(received[1..], rest);
     }
 
     #[tokio::test]

@@ -128,7 +128,7 @@ impl Connection {
         }
     }
 
-    /// Returns what has happened already, as [`Link::try_receive`] does.
+    /// Returns what has happened already, as [`Link::try_receive_joined`] does.
     pub(crate) fn try_hear(&mut self) -> Option<Heard> {
         let State::Up(link) = &mut self.state else {
             return None;
@@ -136,7 +136,7 @@ impl Connection {
         if self.failed.is_some() {
             return None;
         }
-        match link.try_receive() {
+        match link.try_receive_joined() {
             Ok(message) => message.map(Heard::Message),
             Err(error) => Some(self.lose(error)),
         }
