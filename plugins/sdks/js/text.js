@@ -109,10 +109,11 @@ export function difference(old, text) {
 
 /**
  * Returns the length of the prefix that passes a test, by binary search.
- * @param {number[]} items
- * @param {(item: number, index: number) => boolean} test
+ * @template T
+ * @param {T[]} items
+ * @param {(item: T, index: number) => boolean} test
  */
-function countWhile(items, test) {
+export function countWhile(items, test) {
   let [low, high] = [0, items.length];
   while (low < high) {
     const middle = (low + high) >>> 1;

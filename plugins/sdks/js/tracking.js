@@ -3,7 +3,7 @@ import * as session from "apex:tool/session@1.6.0";
 
 import { noteSeen } from "./basis.js";
 import { BUFFERS, needSource } from "./sources.js";
-import { Snapshot } from "./text.js";
+import { Snapshot, countWhile } from "./text.js";
 
 /** @import * as apex from "apex" */
 /** @import { Edited } from "apex:tool/types@1.6.0" */
@@ -18,6 +18,9 @@ const REMEMBERED_LENGTH_MAX = 4096;
  * @type {Map<apex.Buffer, Map<Place, string>>}
  */
 const tracked = new Map();
+
+/** @type {WeakSet<Place>} The ranges whose text may have changed since it was remembered. */
+const touched = new WeakSet();
 
 /**
  * @param {apex.Buffer} buffer
@@ -96,18 +99,35 @@ function splicesOf({ splices }) {
 export function advance(buffer, edited) {
   const ranges = tracked.get(buffer);
   if (!ranges?.size) return;
-  const changes = splicesOf(edited).map(({ start, end, text }) => {
-    return { removedEnd: end, inserted: new Snapshot(text, start, Number(edited.after)) };
+
+  const before = Number(edited.before);
+  const after = Number(edited.after);
+  const changes = edited.splices.map(({ at, text }) => {
+    return { removedEnd: Number(at.q1), inserted: new Snapshot(text, Number(at.q0), after) };
   });
+  // How far the first changes, for each number of them, move the text that follows.
+  const shifts = [0];
+  for (const { removedEnd, inserted } of changes) {
+    shifts.push(shifts[shifts.length - 1] + inserted.end - removedEnd);
+  }
+
   for (const [range, text] of ranges) {
-    if (range.version !== Number(edited.before)) continue;
-    for (const change of changes) Object.assign(range, moved(range, text, change));
-    Object.assign(range, { version: Number(edited.after) });
+    if (range.version !== before) continue;
+
+    // Only the changes that touch the range are applied one by one, the last first.
+    let count = countWhile(changes, ({ inserted }) => inserted.start <= range.end);
+    while (count > 0 && changes[count - 1].removedEnd >= range.start) {
+      Object.assign(range, moved(range, text, changes[--count]));
+      touched.add(range);
+    }
+    range.start += shifts[count];
+    range.end += shifts[count];
+    range.version = after;
   }
 }
 
 /**
- * Remembers the ranges' texts, and finds those ranges again whose edits were not all reported.
+ * Remembers the changed texts, and finds those ranges again whose edits were not all reported.
  * @param {apex.Buffer} buffer
  */
 export function settle(buffer) {
@@ -120,7 +140,10 @@ export function settle(buffer) {
       whole ??= buffer.snapshot();
       const clamped = { start: Math.min(range.start, length), end: Math.min(range.end, length) };
       Object.assign(range, nearest(whole, text, range.start) ?? clamped, { version });
+      touched.add(range);
     }
+
+    if (!touched.delete(range)) continue;
     if (range.end - range.start > REMEMBERED_LENGTH_MAX) ranges.set(range, "");
     else if (range.end > range.start) ranges.set(range, buffer.read(range));
   }

@@ -299,6 +299,25 @@ fn tracked_ranges_and_changes_follow_edits() {
 }
 
 #[test]
+fn an_edit_reads_only_the_tracked_ranges_that_it_touches() {
+    let author = Author::new(&"word ".repeat(50));
+    author.write(
+        "let last, readCount = 0;
+        apex.command('Track', '', ({ buffer }) => {
+            last = buffer.matches(/\\w+/).map((word) => buffer.track(word)).pop();
+            const read = buffer.read.bind(buffer);
+            buffer.read = (range) => (readCount++, read(range));
+        });
+        apex.on('edit', () => console.log(`after ${readCount} reads, last at ${last?.start}`));",
+    );
+    author.start("Track");
+
+    author.exec("Track").unwrap();
+    author.exec("Edit #0,#10 x/o/c/oo/").unwrap();
+    author.wait_log("after 2 reads, last at 247");
+}
+
+#[test]
 fn mistakes_say_what_to_write_instead() {
     let author = Author::new("");
     let mistakes = [
