@@ -9,8 +9,6 @@ use rustix::io::Errno;
 
 use crate::{kernel, layer};
 
-pub const CAN_SYNC_FILE_SYSTEM: bool = !layer::IS_PORTABLE;
-
 /// Creates a file in memory that has no path. The label only serves debugging. On the portable
 /// layer, it is a deleted temporary file.
 ///
@@ -78,10 +76,17 @@ pub fn sync_data(file: &File) -> io::Result<()> {
     file.sync_data().or_else(|error| sync_plainly(file, error))
 }
 
+/// Returns whether [`sync_file_system`] is as good as syncing each file at or beside a path. A FUSE
+/// volume, for example, reports success without asking its server.
+#[must_use]
+pub fn can_sync_file_system(path: &Path) -> bool {
+    !layer::IS_PORTABLE && kernel::can_sync_file_system(path)
+}
+
 /// Makes everything durable that has been written to the file system of a file or a directory.
 ///
 /// # Errors
-/// Writing has failed, or [`CAN_SYNC_FILE_SYSTEM`] is false.
+/// Writing has failed, or the system has no such call.
 pub fn sync_file_system(file: &File) -> io::Result<()> {
     kernel::sync_file_system(file)
 }

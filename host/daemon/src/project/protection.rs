@@ -117,12 +117,14 @@ fn setting<'a>(state: &'a State, key: &str) -> &'a str {
 }
 
 fn protected_buffers(state: &State) -> impl Iterator<Item = (&str, Protection)> {
+    // Most sessions have none, and asking for each of many buffers is slow.
+    let has_secrets = state.has_secrets();
+
     let buffers = state.buffers().filter(|(_, it)| it.name().starts_with('/'));
-    buffers.filter_map(|(id, buffer)| {
-        let how = match buffer.is_private() {
-            true => Protection::Private,
-            false => state.is_secret(id).then_some(Protection::Secret)?,
-        };
-        Some((buffer.name(), how))
+    buffers.filter_map(move |(id, buffer)| {
+        if buffer.is_private() {
+            return Some((buffer.name(), Protection::Private));
+        }
+        (has_secrets && state.is_secret(id)).then_some((buffer.name(), Protection::Secret))
     })
 }

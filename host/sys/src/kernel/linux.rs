@@ -160,6 +160,25 @@ pub(crate) fn hostname() -> Vec<u8> {
     fs::read("/proc/sys/kernel/hostname").unwrap_or_default()
 }
 
+pub(crate) fn can_sync_file_system(path: &Path) -> bool {
+    /// The magic numbers of the usual file systems on local disks.
+    const LOCAL: [u32; 8] = [
+        0xCA45_1A4E, // bcachefs
+        0x9123_683E, // Btrfs
+        0x0000_EF53, // ext4
+        0xF2F5_2010, // F2FS
+        0x794C_7630, // overlayfs
+        0x0102_1994, // tmpfs
+        0x5846_5342, // XFS
+        0x2FC1_2FC1, // ZFS
+    ];
+
+    let Ok(system) = rustix::fs::statfs(path) else {
+        return false;
+    };
+    u32::try_from(system.f_type).is_ok_and(|magic| LOCAL.contains(&magic))
+}
+
 pub(crate) fn sync_file_system(file: &File) -> io::Result<()> {
     Ok(rustix::fs::syncfs(file)?)
 }

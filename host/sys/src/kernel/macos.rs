@@ -12,7 +12,7 @@ use std::mem::offset_of;
 use std::os::fd::{AsRawFd as _, BorrowedFd};
 use std::os::macos::fs::MetadataExt as _;
 use std::os::unix::ffi::OsStrExt as _;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::ptr::null_mut;
 
 use libc::{CTL_KERN, KERN_PROC};
@@ -173,6 +173,10 @@ impl Flags {
 pub(crate) fn hostname() -> Vec<u8> {
     let name = sysctl(&mut [CTL_KERN, libc::KERN_HOSTNAME]).unwrap_or_default();
     text(&name).as_bytes().to_vec()
+}
+
+pub(crate) const fn can_sync_file_system(_: &Path) -> bool {
+    false
 }
 
 pub(crate) fn sync_file_system(_: &File) -> io::Result<()> {

@@ -5,6 +5,7 @@
 //! an [`Event`].
 
 mod agent;
+mod bursts;
 mod comparing;
 mod errors;
 mod history;
@@ -484,9 +485,11 @@ impl Files {
             }
             Work::Outdated(reply, buffer) => self.reload_if_saved(ctx, reply, buffer),
             Work::Reload(compared) => self.reloads.compared(ctx, tracker, &self.saves, compared),
-            Work::Save(saving::Event::Written(save, result)) => {
-                if let Some(buffer) = self.saves.finish(ctx, tracker, &save, &result) {
-                    self.reloads.outdate(buffer);
+            Work::Save(saving::Event::Written(saves)) => {
+                for (save, result) in saves {
+                    if let Some(buffer) = self.saves.finish(ctx, tracker, &save, &result) {
+                        self.reloads.outdate(buffer);
+                    }
                 }
             }
             Work::Save(saving::Event::CleanedUp(warnings)) => ctx.warn(warnings),
@@ -534,7 +537,7 @@ impl Files {
     }
 
     pub(in crate::session) fn next_deadline(&self) -> Option<Millis> {
-        let deadlines = [self.saves.next_deadline(), self.opens.windowless.deadline];
+        let deadlines = [self.saves.next_deadline(), self.opens.next_deadline()];
         deadlines.into_iter().flatten().min()
     }
 
@@ -544,10 +547,11 @@ impl Files {
         self.saves.is_waiting()
     }
 
-    /// Starts the saves that wait for hooks.
+    /// Starts the saves that wait for hooks, or for others to be written with.
     pub(in crate::session) fn flush_saves(&mut self, ctx: &mut Context) {
         self.saves.hooks.expire();
         self.start_saves(ctx);
+        self.saves.write_gathered();
     }
 
     /// Releases the loaded buffers and the save hook of a tool instance that has stopped.

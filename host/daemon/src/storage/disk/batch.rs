@@ -9,7 +9,7 @@ use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _};
 use std::path::Path;
 
 use apex_history::apply::host::NewFile;
-use apex_sys::file::{CAN_SYNC_FILE_SYSTEM, rename_new, sync_all, sync_file_system};
+use apex_sys::file::{can_sync_file_system, rename_new, sync_all, sync_file_system};
 
 use super::save::{forbids_replacing, in_place, replacement};
 use super::temporary::{Temporary, TemporaryPath};
@@ -17,7 +17,7 @@ use super::umask::{NEW_FILE_MODE, Umask};
 use super::{DiskError, WRITE, check_regular, check_writable, system};
 
 /// Up to this many files are synced one by one, which does not wait for what other programs write.
-const SINGLE_COUNT_MAX: usize = 32;
+pub(crate) const SINGLE_COUNT_MAX: usize = 32;
 const PRIVATE_MODE: u32 = 0o600;
 
 pub(crate) struct Batch<'a> {
@@ -29,14 +29,26 @@ pub(crate) struct Batch<'a> {
 /// The complete copy of a file, unless that has to be overwritten in place.
 pub(crate) struct Staged(Option<TemporaryPath>);
 
+impl Staged {
+    pub(crate) const fn has_copy(&self) -> bool {
+        self.0.is_some()
+    }
+}
+
 impl<'a> Batch<'a> {
     /// A backup, if one is needed, goes into `backups`.
-    pub(crate) const fn new(files: &'a [NewFile<'a>], backups: &'a Path) -> Self {
+    pub(crate) fn new(files: &'a [NewFile<'a>], backups: &'a Path) -> Self {
+        let syncs_together = files.len() > SINGLE_COUNT_MAX
+            && directories(files).into_iter().all(can_sync_file_system);
         Self {
             files,
             backups,
-            syncs_together: CAN_SYNC_FILE_SYSTEM && files.len() > SINGLE_COUNT_MAX,
+            syncs_together,
         }
+    }
+
+    pub(crate) const fn syncs_together(&self) -> bool {
+        self.syncs_together
     }
 
     /// Writes a durable copy beside each file. The error is a failure to sync them.
@@ -144,7 +156,7 @@ impl<'a> Batch<'a> {
     }
 
     fn sync_directories(&self) -> io::Result<()> {
-        let paths = BTreeSet::from_iter(self.files.iter().filter_map(|file| file.path.parent()));
+        let paths = directories(self.files);
 
         let mut by_device = BTreeMap::new();
         // The files of a directory that cannot be opened have their own errors.
@@ -157,6 +169,10 @@ impl<'a> Batch<'a> {
         }
         by_device.values().try_for_each(sync_file_system)
     }
+}
+
+fn directories<'a>(files: &[NewFile<'a>]) -> BTreeSet<&'a Path> {
+    files.iter().filter_map(|file| file.path.parent()).collect()
 }
 
 fn set_mode(file: &File, mode: u32) -> io::Result<()> {

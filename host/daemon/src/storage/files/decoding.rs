@@ -112,6 +112,15 @@ impl TextFile {
         }
     }
 
+    /// Returns whether the file was no longer than one piece when it was opened.
+    pub(crate) const fn is_short(&self) -> bool {
+        let stamp = match self {
+            Self::Streamed(reader) => reader.stamp,
+            Self::Decoded { loaded, .. } => loaded.stamp,
+        };
+        stamp.len <= PIECE_BYTES_LEN as u64
+    }
+
     /// As [`Reader::read`].
     pub(crate) fn read(
         self,

@@ -15,6 +15,7 @@ use apex_replica::model::format::{EOL, EolCounts};
 use apex_replica::model::state::State;
 use apex_replica::protocol::{ErrorCode, ErrorMessage};
 use apex_replica::replica::buffers;
+use apex_replica::replica::node::NodeError;
 use tokio::sync::oneshot;
 
 use super::errors;
@@ -139,6 +140,26 @@ impl Loader {
         });
     }
 
+    /// Puts a file that has been read already into an empty buffer.
+    pub(super) fn fill(
+        &mut self,
+        ctx: &mut Context,
+        id: BufferId,
+        path: String,
+        pieces: Vec<String>,
+        loaded: Loaded,
+    ) -> Result<(), NodeError> {
+        let mut load = Load {
+            path,
+            ..Load::default()
+        };
+        for text in pieces {
+            load.append(ctx, id, text)?;
+        }
+        self.finish(ctx, id, &load, Ok(loaded), |_| {});
+        Ok(())
+    }
+
     /// Continues a load. Calls `announce` while the daemon still leads the buffer, unless the
     /// buffer is gone, which ends the load.
     pub(super) fn event(
@@ -152,7 +173,7 @@ impl Loader {
         };
         match step {
             Step::Piece(text, permit) => {
-                if load.append(ctx, id, text).is_none() {
+                if load.append(ctx, id, text).is_err() {
                     return ctx.authority.end_load(Shard::Buffer(id));
                 }
                 self.running.insert(id, load);
@@ -216,9 +237,10 @@ impl Loader {
 }
 
 impl Load {
-    fn append(&mut self, ctx: &mut Context, id: BufferId, text: String) -> Option<()> {
+    fn append(&mut self, ctx: &mut Context, id: BufferId, text: String) -> Result<(), NodeError> {
         let node = ctx.authority.node_mut();
-        let buffer = node.state().buffer(id)?;
+        let buffer = node.state().buffer(id);
+        let buffer = buffer.ok_or(NodeError::Missing("the buffer"))?;
         self.is_edited |= buffer.version() != self.version;
         self.endings.add(&text);
         let eol = self.endings.majority();
@@ -226,9 +248,10 @@ impl Load {
             // If this fails, so does the append below.
             let _ = buffers::set_buffer(node, id, EOL, eol.setting()).is_ok();
         }
-        node.append_buffer(id, BufferOp::Load { text }).ok()?;
-        self.version = node.state().buffer(id).map(Buffer::version)?;
-        Some(())
+        node.append_buffer(id, BufferOp::Load { text })?;
+        let version = node.state().buffer(id).map(Buffer::version);
+        self.version = version.unwrap_or_default();
+        Ok(())
     }
 }
 

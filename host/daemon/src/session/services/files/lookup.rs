@@ -15,7 +15,7 @@ use apex_sys::case;
 use crate::project::protection::{Protection, Protections};
 use crate::storage::disk::{DiskError, sudo};
 use crate::storage::files::decoding::TextFile;
-use crate::storage::files::{self, Found, Known, paths};
+use crate::storage::files::{self, Found, Known, Loaded, paths};
 
 /// How many buffers are checked on every lookup, in case their file has since become a link.
 /// The others are resolved only if they are likely to match, so that large sessions stay fast.
@@ -44,8 +44,12 @@ pub(super) struct Unopened {
 #[derive(Debug)]
 pub(super) enum Contents {
     File(TextFile),
+    /// A short file that has been read already, in pieces.
+    Read(Vec<String>, Loaded),
     Directory(String),
-    Missing { has_bom: bool },
+    Missing {
+        has_bom: bool,
+    },
 }
 
 impl Unopened {
@@ -56,10 +60,8 @@ impl Unopened {
             path.trim_end_matches('/') == self.canonical.trim_end_matches('/')
                 && self.searched.buffer(*id).is_none()
         };
-        let changed = state.changed_buffers(&mut self.searched.bookmark(), []);
-        let buffers = changed
-            .into_iter()
-            .filter_map(|id| Some((id, state.buffer(id)?)));
+        let namesakes = state.buffers_ending_in(last_component(&self.canonical));
+        let buffers = namesakes.filter_map(|id| Some((id, state.buffer(id)?)));
         buffers
             .filter(|(_, it)| is_on_disk(it))
             .find(is_match)
@@ -67,33 +69,79 @@ impl Unopened {
     }
 }
 
-/// Looks up an absolute name.
-pub(super) fn look_up(state: State, name: &str) -> Result<Lookup, DiskError> {
-    let name = paths::normalize(name)?;
-    let path = paths::canonical(&name);
-    if let Some(id) = named(&state, &name).or_else(|| buffers_at(&state, &path).next()) {
-        return Ok(Lookup::Open(id));
+impl Lookup {
+    /// Reads an unopened file now if it is short, which spares it a thread and two more events.
+    pub(super) fn with_short_text(self) -> Result<Self, DiskError> {
+        let Self::Unopened(mut unopened) = self else {
+            return Ok(self);
+        };
+
+        unopened.contents = match unopened.contents {
+            Contents::File(file) if file.is_short() => {
+                let mut pieces = Vec::new();
+                let loaded = file.read(|piece| {
+                    pieces.push(piece);
+                    true
+                })?;
+                Contents::Read(pieces, loaded.expect("nothing stopped the reading"))
+            }
+            contents => contents,
+        };
+        Ok(Self::Unopened(unopened))
     }
-    let found = files::find(&files::path_of(&name))?;
-    let mut settings = match found {
-        Found::Directory(_) => BTreeMap::new(),
-        Found::File(_) | Found::New => file_settings(&path),
-    };
-    if files::path_of(&name) != path {
-        settings.extend([OPENED_PATH.entry(&files::name_of(&path))]);
+}
+
+/// Looks up any number of names in one state.
+pub(super) struct Finder {
+    pub(super) state: State,
+    pub(super) protections: Protections,
+    links: BTreeSet<BufferId>,
+}
+
+impl Finder {
+    pub(super) fn new(state: State) -> Self {
+        Self {
+            protections: Protections::of(&state),
+            links: links(&state),
+            state,
+        }
     }
-    let (contents, charset) = decode(found, EDITORCONFIG.at("charset").get(&settings))?;
-    if let Some(encoding) = charset.and_then(Charset::setting) {
-        settings.insert(ENCODING.into(), encoding.into());
+
+    /// Looks up an absolute name.
+    pub(super) fn look_up(&self, name: &str) -> Result<Lookup, DiskError> {
+        let name = paths::normalize(name)?;
+        let path = paths::canonical(&name);
+        let by_path = || buffers_among(&self.state, self.links.clone(), &path).next();
+        if let Some(id) = named(&self.state, &name).or_else(by_path) {
+            return Ok(Lookup::Open(id));
+        }
+
+        let found = files::find(&files::path_of(&name))?;
+        let mut settings = match found {
+            Found::Directory(_) => BTreeMap::new(),
+            Found::File(_) | Found::New => file_settings(&path),
+        };
+        if files::path_of(&name) != path {
+            settings.extend([OPENED_PATH.entry(&files::name_of(&path))]);
+        }
+        let (contents, charset) = decode(found, EDITORCONFIG.at("charset").get(&settings))?;
+        if let Some(encoding) = charset.and_then(Charset::setting) {
+            settings.insert(ENCODING.into(), encoding.into());
+        }
+        Ok(Lookup::Unopened(Box::new(Unopened {
+            settings,
+            protection: self.protections.of_file(&files::path_of(&name)),
+            name,
+            contents,
+            canonical: files::name_of(&path),
+            searched: self.state.clone(),
+        })))
     }
-    Ok(Lookup::Unopened(Box::new(Unopened {
-        settings,
-        protection: Protections::of(&state).of_file(&files::path_of(&name)),
-        name,
-        contents,
-        canonical: files::name_of(&path),
-        searched: state,
-    })))
+}
+
+fn last_component(name: &str) -> &str {
+    let mut components = name.trim_end_matches('/').rsplit('/');
+    components.next().unwrap_or_default()
 }
 
 /// Chooses the encoding. `declared` is the EditorConfig property.
@@ -170,14 +218,27 @@ fn is_on_disk(buffer: &Buffer) -> bool {
 }
 
 pub(super) fn buffers_at(state: &State, canonical: &Path) -> impl Iterator<Item = BufferId> {
-    let last = files::name_of(Path::new(canonical.file_name().unwrap_or_default()));
-    // A name that ends differently can lead to the same file only if it is a link itself.
+    buffers_among(state, links(state), canonical)
+}
+
+/// Returns buffers whose names are symbolic links.
+fn links(state: &State) -> BTreeSet<BufferId> {
     let is_link =
         |buffer: &Buffer| files::path_of(buffer.name().trim_end_matches('/')).is_symlink();
     let links = on_disk(state)
         .take(RESOLVE_COUNT_MAX)
-        .filter(|(_, it)| is_link(it));
-    let mut candidates: BTreeSet<_> = links.map(|(id, _)| id).collect();
+        .filter(|(_, buffer)| is_link(buffer));
+    links.map(|(id, _)| id).collect()
+}
+
+fn buffers_among(
+    state: &State,
+    links: BTreeSet<BufferId>,
+    canonical: &Path,
+) -> impl Iterator<Item = BufferId> {
+    // A name that ends differently can lead to the same file only if it is a link itself.
+    let last = files::name_of(Path::new(canonical.file_name().unwrap_or_default()));
+    let mut candidates = links;
     candidates.extend(state.buffers_ending_in(&last));
     if apex_sys::IS_PORTABLE {
         // Another program may have created or renamed the file with a different spelling.

@@ -8,7 +8,7 @@ mod windowless;
 use std::collections::BTreeMap;
 
 use apex_commands::exec::path::directory_of;
-use apex_replica::ids::{BufferId, ProposalId, Shard, Version};
+use apex_replica::ids::{BufferId, Millis, ProposalId, Shard, Version};
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::{BufferKind, BufferOp};
 use apex_replica::model::proposal::Change;
@@ -17,8 +17,9 @@ use apex_replica::replica::node::NodeError;
 use apex_replica::replica::{buffers, windows};
 
 use self::windowless::Windowless;
+use super::bursts::Bursts;
 use super::loading::{self, Loader, first_piece};
-use super::lookup::{self, Contents, Lookup, Unopened};
+use super::lookup::{self, Contents, Finder, Lookup, Unopened};
 use super::secrecy;
 use super::tracker::Tracker;
 use crate::channels::reply::Reply;
@@ -27,6 +28,10 @@ use crate::project::protection::Protection;
 use crate::session::context::{Context, Then};
 use crate::storage::disk::DiskError;
 use crate::storage::files::{self, paths};
+use crate::tasks;
+
+/// The most buffers that one step creates, so that typing is not kept waiting.
+const LOAD_COUNT_MAX: usize = 64;
 
 /// The purpose of an open, and who is waiting for it.
 #[derive(Debug)]
@@ -48,10 +53,16 @@ pub(super) struct Reopen {
     name: String,
 }
 
+/// What a client's name for a load without a window has led to.
+#[derive(Debug)]
+pub(super) enum Loadable {
+    Refused(Reply, ErrorMessage),
+    LookedUp(Reply, String, Result<Lookup, DiskError>),
+}
+
 #[derive(Debug)]
 pub(super) enum Event {
-    /// A name was checked for loading without a window.
-    Checked(Reply, Result<String, ErrorMessage>),
+    Loadable(Vec<Loadable>),
     LookedUp(Opener, String, Result<Lookup, DiskError>),
     /// A buffer without a window was compared with its file.
     Compared {
@@ -63,6 +74,8 @@ pub(super) enum Event {
 #[derive(Debug)]
 pub(super) struct Opens {
     mailbox: Mailbox<Event>,
+    /// The names to load without a window.
+    loads: Bursts<(Reply, String)>,
     awaiting_text: BTreeMap<BufferId, Vec<Opener>>,
     /// Opens of buffers that their leader may be deleting.
     awaiting_unload: Vec<Reopen>,
@@ -73,6 +86,7 @@ impl Opens {
     pub(super) fn new(mailbox: Mailbox<Event>) -> Self {
         Self {
             mailbox,
+            loads: Bursts::new(),
             awaiting_text: BTreeMap::new(),
             awaiting_unload: Vec::new(),
             windowless: Windowless::default(),
@@ -96,16 +110,45 @@ impl Opens {
         }
         let state = ctx.state().clone();
         self.mailbox.post_result(move || {
-            let found = lookup::look_up(state, &name);
+            let found = Finder::new(state).look_up(&name);
             Event::LookedUp(opener, name, found)
         });
     }
 
     /// Replies with the buffer of an absolute name once its whole text is there.
-    pub(super) fn load(&self, ctx: &Context, client: Reply, name: String) {
+    pub(super) fn load(&mut self, ctx: &Context, client: Reply, name: String) {
+        self.loads.push(ctx.now(), (client, name));
+    }
+
+    fn start_loads(&mut self, ctx: &Context) {
+        let loads = self.loads.take_due(ctx.now());
+        if loads.is_empty() {
+            return;
+        }
+
         let state = ctx.state().clone();
-        let check = move || windowless::check(&state, &name).map(|()| name);
-        self.mailbox.post_result(|| Event::Checked(client, check()));
+        let mailbox = self.mailbox.clone();
+        tasks::spawn_blocking(move || {
+            let finder = Finder::new(state);
+            let look_up = |(client, name): (Reply, String)| {
+                if let Err(error) = windowless::check(&finder, &name) {
+                    return Loadable::Refused(client, error);
+                }
+                let found = finder.look_up(&name).and_then(Lookup::with_short_text);
+                Loadable::LookedUp(client, name, found)
+            };
+
+            let mut rest = loads.into_iter().map(look_up).peekable();
+            while rest.peek().is_some() {
+                let slice = rest.by_ref().take(LOAD_COUNT_MAX);
+                mailbox.post(Event::Loadable(slice.collect()));
+            }
+        });
+    }
+
+    pub(super) fn next_deadline(&self) -> Option<Millis> {
+        let deadlines = [self.loads.deadline(), self.windowless.deadline];
+        deadlines.into_iter().flatten().min()
     }
 
     /// Returns an open that must [`Self::resume`] after a reload of this version of its buffer.
@@ -116,10 +159,17 @@ impl Opens {
         event: Event,
     ) -> Option<(Reopen, Version)> {
         match event {
-            Event::Checked(client, Ok(name)) => {
-                self.open(ctx, tracker, Opener::Load(client, name.clone()), "/", &name);
+            Event::Loadable(all) => {
+                for loadable in all {
+                    match loadable {
+                        Loadable::Refused(client, error) => ctx.answer(&client, Err(error)),
+                        Loadable::LookedUp(client, name, found) => {
+                            let opener = Opener::Load(client, name.clone());
+                            self.looked_up(ctx, tracker, opener, name, found);
+                        }
+                    }
+                }
             }
-            Event::Checked(client, Err(error)) => ctx.answer(&client, Err(error)),
             Event::LookedUp(opener, name, found) => {
                 self.looked_up(ctx, tracker, opener, name, found);
             }
@@ -237,6 +287,7 @@ impl Opens {
         for (client, name) in self.windowless.advance(ctx, loader) {
             self.load(ctx, client, name);
         }
+        self.start_loads(ctx);
     }
 }
 
@@ -291,6 +342,11 @@ fn create_buffer(
     match unopened.contents {
         Contents::File(file) => {
             tracker.loader.start(ctx, buffer, unopened.name, file);
+            return Ok(buffer);
+        }
+        Contents::Read(pieces, loaded) => {
+            let name = unopened.name;
+            tracker.loader.fill(ctx, buffer, name, pieces, loaded)?;
             return Ok(buffer);
         }
         Contents::Directory(listing) => {

@@ -2,8 +2,9 @@
 //!
 //! A save waits for its version to arrive, and that of a script also for tools that are starting.
 //! It then copies the buffer, waits for hooks, waits for earlier saves of the same buffer, and is
-//! written on another thread.
+//! written on another thread, alone or in a group.
 
+mod group;
 mod hooks;
 pub(super) mod job;
 mod prepared;
@@ -23,9 +24,11 @@ use apex_replica::model::state::State;
 use apex_replica::protocol::request::Save;
 use apex_replica::protocol::{Answer, ErrorCode, ErrorMessage};
 
+use self::group::{Write, Written};
 use self::hooks::Hooks;
 use self::job::{Done, Job};
 use self::prepared::Prepared;
+use super::bursts::Bursts;
 use super::loading::Loader;
 use super::tracker::Tracker;
 use super::{errors, lookup};
@@ -33,14 +36,14 @@ use crate::channels::reply::Reply;
 use crate::config::PUT_WAIT_MS;
 use crate::mailbox::Mailbox;
 use crate::session::context::{Context, Then};
-use crate::storage::disk::{Stamp, backup, sudo, temporary};
+use crate::storage::disk::{Stamp, backup, temporary};
 use crate::storage::files::{Known, paths};
 use crate::storage::receipts::Receipts;
 use crate::tasks;
 
 #[derive(Debug)]
 pub(super) enum Event {
-    Written(Box<Prepared>, Result<Done, ErrorMessage>),
+    Written(Vec<Written>),
     /// Warnings about the backups that interrupted saves have left.
     CleanedUp(Vec<String>),
 }
@@ -56,6 +59,8 @@ pub(super) struct Saves {
     pub(super) recreation: Option<(BufferId, Version)>,
     queue: VecDeque<Prepared>,
     writing: BTreeSet<BufferId>,
+    /// The writes that have yet to get a thread. Their buffers count as being written.
+    gathered: Bursts<Write>,
     history: History,
     receipts: Receipts,
     /// The buffers that may have a receipt.
@@ -79,6 +84,7 @@ impl Saves {
             recreation: None,
             queue: VecDeque::new(),
             writing: BTreeSet::new(),
+            gathered: Bursts::new(),
             history,
             receipts,
             receipted: BTreeSet::new(),
@@ -104,7 +110,8 @@ impl Saves {
 
     pub(super) fn next_deadline(&self) -> Option<Millis> {
         let early = self.early.iter().map(|(_, _, deadline)| *deadline);
-        early.chain(self.hooks.next_deadline()).min()
+        let others = [self.hooks.next_deadline(), self.gathered.deadline()];
+        early.chain(others.into_iter().flatten()).min()
     }
 
     pub(super) fn request(
@@ -151,9 +158,31 @@ impl Saves {
         tracker: &Tracker,
         reloaded: impl Fn(BufferId, &Buffer) -> Option<Known>,
     ) {
-        if !self.is_waiting() {
-            return;
+        if self.is_waiting() {
+            self.gather(ctx, tracker, reloaded);
         }
+        let due = self.gathered.take_due(ctx.now());
+        self.start(due);
+    }
+
+    /// Starts the writes that are waiting for others.
+    pub(super) fn write_gathered(&mut self) {
+        let all = self.gathered.take_all();
+        self.start(all);
+    }
+
+    fn start(&self, writes: Vec<Write>) {
+        if !writes.is_empty() {
+            group::start(writes, &self.mailbox.map(Event::Written));
+        }
+    }
+
+    fn gather(
+        &mut self,
+        ctx: &mut Context,
+        tracker: &Tracker,
+        reloaded: impl Fn(BufferId, &Buffer) -> Option<Known>,
+    ) {
         let has_arrived =
             |(client, save, _): &mut (Reply, Save, _)| !is_early(ctx, &self.hooks, client, save);
         let arrived: Vec<_> = self.early.extract_if(.., has_arrived).collect();
@@ -204,11 +233,7 @@ impl Saves {
         };
         tracker.known.begin_write(id);
         self.writing.insert(id);
-        self.mailbox.post_result(move || {
-            let result = job.run();
-            save.obstacle = sudo::obstacle(&paths::canonical(&save.name));
-            Event::Written(Box::new(save), result)
-        });
+        self.gathered.push(ctx.now(), Write { save, job });
     }
 
     /// Records and answers a write. Returns the buffer if its own file was replaced.
@@ -315,13 +340,13 @@ fn record(
     tracker: &mut Tracker,
     save: &Prepared,
     saved: &Saved,
-    stamp: Stamp,
+    stamp: Option<Stamp>,
     eol: Option<Eol>,
 ) {
     let id = save.request.buffer;
     let known = Known {
         digest: saved.digest,
-        stamp: Some(stamp),
+        stamp,
     };
     tracker.set_file(id, saved.path.clone(), known);
     tracker.set_merge_base(id, save.buffer.text());

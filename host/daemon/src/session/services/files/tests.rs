@@ -1,5 +1,6 @@
 //! Drives the service alone, in a session that the daemon leads.
 
+mod many_files;
 mod own_saves;
 
 use apex_replica::ids::Shard;

@@ -13,7 +13,6 @@ use apex_replica::ids::{AttachmentId, BufferId, Millis, ProposalId};
 use apex_replica::limits::GRACE_UI_MS;
 use apex_replica::model::proposal::Change;
 use apex_replica::model::records::WINDOWLESS;
-use apex_replica::model::state::State;
 use apex_replica::protocol::request::TypedFileRequest;
 use apex_replica::protocol::typed::Opened;
 use apex_replica::protocol::{ErrorCode, ErrorMessage};
@@ -21,11 +20,10 @@ use apex_replica::replica::node::{Node, NodeError};
 use apex_replica::replica::{buffers, windows};
 
 use crate::channels::reply::Reply;
-use crate::project::protection::Protections;
 use crate::session::comparisons;
 use crate::session::context::Context;
 use crate::session::services::files::loading::Loader;
-use crate::session::services::files::lookup;
+use crate::session::services::files::lookup::{self, Finder};
 use crate::storage::files::paths;
 
 const FILE_LEN_MAX: u64 = 64 << 20;
@@ -54,9 +52,12 @@ impl Windowless {
 
     /// Releases one of a client's buffers, or all of them.
     pub(in crate::session) fn release(&mut self, client: AttachmentId, buffer: Option<BufferId>) {
-        if let Some(held) = self.held.get_mut(&client) {
-            self.released
-                .extend(held.extract_if(.., |id| buffer.is_none_or(|buffer| buffer == *id)));
+        let Some(held) = self.held.get_mut(&client) else {
+            return;
+        };
+        match buffer {
+            Some(id) => self.released.extend(held.take(&id)),
+            None => self.released.append(held),
         }
     }
 
@@ -145,15 +146,13 @@ pub(super) fn mark(node: &mut Node, id: BufferId) -> Result<(), NodeError> {
 }
 
 /// Checks that a name may be loaded. Blocks.
-pub(super) fn check(state: &State, name: &str) -> Result<(), ErrorMessage> {
+pub(super) fn check(finder: &Finder, name: &str) -> Result<(), ErrorMessage> {
     let path = paths::canonical(name);
     let (code, reason) = match path.metadata() {
         _ if !name.starts_with('/') => (ErrorCode::BadOp, "the path is not absolute".into()),
-        _ if Protections::of(state).is_private(&path) => {
-            (ErrorCode::Denied, "it is private".into())
-        }
+        _ if finder.protections.is_private(&path) => (ErrorCode::Denied, "it is private".into()),
         Ok(data) if !data.is_file() => (ErrorCode::NotFound, "it is not a regular file".into()),
-        _ if lookup::named(state, name).is_some() => return Ok(()),
+        _ if lookup::named(&finder.state, name).is_some() => return Ok(()),
         Ok(data) if data.len() > FILE_LEN_MAX => {
             (ErrorCode::Limit, "it is larger than 64 MiB".into())
         }

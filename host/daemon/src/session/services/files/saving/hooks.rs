@@ -3,14 +3,16 @@
 //! A held Put always has a text to write: the user's version, or that version with the edits of
 //! hooks. Whatever else happens to the buffer only ends the wait.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::mem;
 
 use apex_commands::exec::readiness;
-use apex_replica::ids::{AttachmentId, BufferId, Millis};
+use apex_replica::ids::{AttachmentId, BufferId, Millis, Seq, Shard};
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::card::Profile;
 use apex_replica::model::entry::{AttachmentKind, SaveCause};
 use apex_replica::model::records::{TOOL_PROFILE, TOOLS_UNLISTED};
+use apex_replica::model::state::Bookmark;
 use apex_replica::model::tool::Standing;
 use apex_replica::protocol::event::{Event, Topic};
 use apex_replica::protocol::request::Save;
@@ -46,6 +48,13 @@ struct Held {
 #[derive(Debug, Default)]
 pub(in crate::session) struct Hooks {
     held: BTreeMap<BufferId, Held>,
+    /// The held Puts that are new, or whose hook has answered.
+    due: BTreeSet<BufferId>,
+    /// How far the held Puts have followed the buffers, and the leases in the metalog.
+    bookmark: Bookmark,
+    meta: Option<Seq>,
+    /// No wait ends by itself before this.
+    deadline: Millis,
     last_id: u64,
     /// Whether the session is stopping, so that nothing may wait any more.
     is_expired: bool,
@@ -59,18 +68,21 @@ impl Hooks {
             held.remaining.retain(|hook| hook.tool.attachment != tool);
             held.current.take_if(|(current, _)| *current == tool);
         }
+        self.due.extend(self.held.keys());
     }
 
     /// Ends a tool's turn.
     pub(in crate::session) fn resume(&mut self, tool: AttachmentId, id: u64) {
-        for held in self.held.values_mut().filter(|held| held.id == id) {
+        if let Some((buffer, held)) = self.held.iter_mut().find(|(_, held)| held.id == id) {
             held.current.take_if(|(current, _)| *current == tool);
+            self.due.insert(*buffer);
         }
     }
 
     /// Makes every held Put stop waiting.
     pub(in crate::session) fn expire(&mut self) {
         self.is_expired = true;
+        self.deadline = Millis::default();
         self.held
             .values_mut()
             .for_each(|held| held.deadline = Millis::default());
@@ -117,18 +129,12 @@ impl Hooks {
         self.held.is_empty()
     }
 
-    pub(super) fn holds(&self, buffer: BufferId) -> bool {
+    pub(in crate::session) fn holds(&self, buffer: BufferId) -> bool {
         self.held.contains_key(&buffer)
     }
 
     pub(super) fn next_deadline(&self) -> Option<Millis> {
-        self.held
-            .values()
-            .map(|held| {
-                held.current
-                    .map_or(held.deadline, |(_, end)| end.min(held.deadline))
-            })
-            .min()
+        (!self.is_idle()).then_some(self.deadline)
     }
 
     /// Holds a new Put, merges it with the held one of the same text, or adds it to `ready`.
@@ -163,13 +169,46 @@ impl Hooks {
             remaining,
             current: None,
         };
+        self.deadline = self.deadline.min(held.deadline);
         self.held.insert(buffer, held);
+        self.due.insert(buffer);
     }
 
     /// Calls the hooks whose turn has come, and returns the Puts that have finished waiting.
-    pub(super) fn advance(&mut self, ctx: &mut Context) -> impl Iterator<Item = Prepared> {
-        let finished = self.held.extract_if(.., move |_, held| !held.wait(ctx));
-        finished.map(|(_, held)| held.save)
+    pub(super) fn advance(&mut self, ctx: &mut Context) -> Vec<Prepared> {
+        let mut finished = Vec::new();
+        for id in self.take_due(ctx) {
+            let Some(held) = self.held.get_mut(&id) else {
+                continue;
+            };
+            if held.wait(ctx) {
+                self.deadline = self.deadline.min(held.next_deadline());
+            } else {
+                finished.extend(self.held.remove(&id).map(|held| held.save));
+            }
+        }
+        finished
+    }
+
+    /// Returns the buffers whose Puts may have to move on. `Putall` holds hundreds, and this is
+    /// asked after every message.
+    fn take_due(&mut self, ctx: &Context) -> BTreeSet<BufferId> {
+        let mut due = mem::take(&mut self.due);
+        if self.is_idle() {
+            return due;
+        }
+
+        let state = ctx.state();
+        let meta = state.applied(Shard::Meta);
+        if meta != self.meta || ctx.now() >= self.deadline {
+            self.meta = meta;
+            self.bookmark = state.bookmark();
+            self.deadline = Millis::new(u64::MAX);
+            return self.held.keys().copied().collect();
+        }
+
+        due.extend(state.changed_buffers(&mut self.bookmark, []));
+        due
     }
 }
 
@@ -196,6 +235,11 @@ fn hooks(ctx: &Context) -> VecDeque<Hook> {
 }
 
 impl Held {
+    fn next_deadline(&self) -> Millis {
+        self.current
+            .map_or(self.deadline, |(_, end)| end.min(self.deadline))
+    }
+
     /// Adopts an edit by the current hook. Returns whether the Put then has the buffer's text.
     ///
     /// While a Put is held, the session calls this after every message, and so after each proposal.

@@ -1,5 +1,6 @@
 //! The blocking part of a Put: checks what would be overwritten, encodes the text and writes it.
 
+use std::fmt;
 use std::io::ErrorKind;
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
@@ -23,6 +24,7 @@ use crate::environment::Umasks;
 use crate::lock::lock;
 use crate::project::protection::{Protection, Protections};
 use crate::session::services::files::{lookup, merge_mark};
+use crate::storage::disk::batch::{Batch, Staged};
 use crate::storage::disk::save::save;
 use crate::storage::disk::sudo::{self, SudoError};
 use crate::storage::disk::umask::Umask;
@@ -32,6 +34,8 @@ use crate::storage::receipts::{Receipt, Receipts};
 
 /// The bytes that are hashed together. A text's own pieces are too short for BLAKE3 to use SIMD.
 const HASH_BATCH_LEN: usize = 1 << 18;
+/// The longest text that is written in a group. Its bytes are in memory meanwhile.
+const GROUPED_LEN_MAX: u64 = 256 << 10;
 
 /// One write.
 pub(super) struct Job {
@@ -57,12 +61,40 @@ pub(super) struct Job {
     pub(super) cause: SaveCause,
 }
 
+/// The existing file of a job, and its new contents.
+pub(super) struct Target {
+    /// Without symbolic links.
+    pub(super) path: PathBuf,
+    stamp: Stamp,
+    pub(super) bytes: Vec<u8>,
+}
+
+/// A durable copy that a group has made for one of its jobs.
+pub(super) struct ReadyCopy<'a> {
+    pub(super) target: &'a Target,
+    pub(super) batch: &'a Batch<'a>,
+    pub(super) index: usize,
+    pub(super) staged: Staged,
+}
+
+impl ReadyCopy<'_> {
+    /// Returns false if the file is another one by now, or has new permissions or links.
+    fn can_replace(&self, canonical: &Path) -> bool {
+        canonical == self.target.path && stamp_of(canonical) == Some(self.target.stamp)
+    }
+
+    fn replace(self) -> Result<Option<Stamp>, DiskError> {
+        self.batch.commit(self.index, self.staged)?;
+        Ok(stamp_of(&self.target.path))
+    }
+}
+
 /// A successful write.
 #[derive(Debug)]
 pub(in crate::session) enum Done {
     OwnFile {
         saved: Saved,
-        stamp: Stamp,
+        stamp: Option<Stamp>,
         eol: Option<Eol>,
     },
     OtherFile,
@@ -122,9 +154,37 @@ impl JobError {
     }
 }
 
+impl fmt::Debug for Job {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "Job({})", self.name)
+    }
+}
+
 impl Job {
-    pub(super) fn run(&self) -> Result<Done, ErrorMessage> {
-        self.write().map_err(|error| {
+    /// Returns whether this is an ordinary save of a short text in UTF-8. Does not block.
+    pub(super) fn suits_group(&self) -> bool {
+        let is_whole_own_file = self.part.is_none() && self.name == self.buffer.name();
+        let is_special = self.is_forced || self.sudo.is_some() || self.buffer.is_private();
+
+        is_whole_own_file
+            && !is_special
+            && format::charset_of(&self.buffer) == Charset::UTF_8
+            && self.buffer.text().len_bytes() <= GROUPED_LEN_MAX
+    }
+
+    /// Returns what a job that suits a group writes, if its file exists.
+    pub(super) fn target(&self) -> Option<Target> {
+        let path = paths::canonical(&self.name);
+        Some(Target {
+            stamp: stamp_of(&path)?,
+            path,
+            bytes: Vec::from_iter(self.buffer.text().byte_pieces()).concat(),
+        })
+    }
+
+    /// If it renames the copy, the caller must make that durable.
+    pub(super) fn run(&self, copy: Option<ReadyCopy<'_>>) -> Result<Done, ErrorMessage> {
+        self.write(copy).map_err(|error| {
             let code = match error {
                 JobError::Guard(GuardError::Disk(_))
                 | JobError::Disk(_)
@@ -155,12 +215,19 @@ impl Job {
         })
     }
 
+    /// Confirms the receipt of a write that is durable.
+    pub(super) fn confirm(&self, done: &Done) {
+        if matches!(done, Done::OwnFile { .. }) && !self.buffer.is_private() {
+            self.receipts.confirm(self.id);
+        }
+    }
+
     fn is_secret(&self) -> bool {
         let protection = Protections::of(&self.state).of_file(&files::path_of(&self.name));
         protection == Some(Protection::Secret)
     }
 
-    fn write(&self) -> Result<Done, JobError> {
+    fn write(&self, copy: Option<ReadyCopy<'_>>) -> Result<Done, JobError> {
         let (path, canonical) = (files::path_of(&self.name), paths::canonical(&self.name));
         let own = self.buffer.name();
         let is_own = own.starts_with('/') && paths::canonical(own) == canonical;
@@ -205,9 +272,8 @@ impl Job {
         }
 
         // A private text could be guessed from its digest.
-        let has_receipt = is_own && !is_private;
         let receipt = self.receipt(digest);
-        if has_receipt {
+        if is_own && !is_private {
             self.receipts.announce(self.id, &receipt);
         }
 
@@ -217,20 +283,21 @@ impl Job {
             None => Box::new(text.byte_pieces()),
         };
         let original = self.buffer.saved().map(|saved| files::path_of(&saved.path));
-        let written = match &self.sudo {
-            Some(password) => sudo::save(&canonical, pieces, backups, password)?,
-            None => save(&path, original.as_deref(), pieces, backups, umask)?,
+        let copy = copy.filter(|copy| copy.can_replace(&canonical));
+        let stamp = match (copy, &self.sudo) {
+            (Some(copy), _) => copy.replace()?,
+            (None, Some(password)) => {
+                Some(sudo::save(&canonical, pieces, backups, password)?.stamp)
+            }
+            (None, None) => Some(save(&path, original.as_deref(), pieces, backups, umask)?.stamp),
         };
-        if has_receipt {
-            self.receipts.confirm(self.id);
-        }
 
         if !is_own {
             return Ok(Done::OtherFile);
         }
         Ok(Done::OwnFile {
             saved: receipt.saved,
-            stamp: written.stamp,
+            stamp,
             eol: EolCounts::of(&text).majority(),
         })
     }
@@ -365,6 +432,10 @@ impl Job {
         missing.into_iter().for_each(disk::sync_dir);
         Ok(())
     }
+}
+
+fn stamp_of(path: &Path) -> Option<Stamp> {
+    disk::stamp(path).ok().flatten()
 }
 
 fn is_missing(path: &Path) -> bool {
