@@ -215,9 +215,9 @@ impl Views {
                 held.extend(views.filter_map(|view| logged(node, view)));
             }
             // The dots of these files may be in entries that the daemon will never have.
-            let unsynced = client
-                .unsynced_buffers()
-                .filter_map(|id| node.state().buffer(id));
+            let unsynced = may_take_lead(&message).then(|| client.unsynced_buffers());
+            let unsynced = unsynced.into_iter().flatten();
+            let unsynced = unsynced.filter_map(|id| node.state().buffer(id));
             let files = unsynced.filter(|buffer| buffer.kind() == BufferKind::File);
             let drafts = node.drafts.all.values().filter(|it| it.has(Stage::is_owed));
             let edited = drafts.filter_map(|it| node.state().buffer(it.target.id));
@@ -415,6 +415,15 @@ fn logged(node: &Node, view: ViewId) -> Option<(ViewId, Revision, View)> {
     let id = node.buffer_of(view).ok()?;
     let revision = node.revision(id).with_version(node.version_of(id));
     Some((view, revision, node.view(view).ok()?))
+}
+
+/// Returns false for messages that neither end a lease nor replace the state. Saving many files
+/// causes these for each, while all the files have unsynced entries.
+const fn may_take_lead(message: &ServerMessage) -> bool {
+    !matches!(
+        message,
+        ServerMessage::Acked(_) | ServerMessage::Propose(_) | ServerMessage::Reply { .. }
+    )
 }
 
 /// Returns the shards that a message can delete or give another leader, or `None` if it can be any.

@@ -18,6 +18,7 @@ pub(super) const fn is_batched(message: &ClientMessage) -> bool {
     matches!(
         message,
         ClientMessage::Append(_)
+            | ClientMessage::CreateShard(_)
             | ClientMessage::Propose(_)
             | ClientMessage::Decided { .. }
             | ClientMessage::Ack(_)
