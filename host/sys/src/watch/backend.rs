@@ -58,10 +58,12 @@ pub(super) struct Subscription(Key, Source);
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Key {
-    path: PathBuf,
+    /// The path with a zero for each slash. It sorts as the path does, several times faster.
+    spelling: Vec<u8>,
     /// The directory entry of interest, or `None` for all.
     name: Option<OsString>,
     number: u64,
+    path: PathBuf,
 }
 
 struct Subscriber {
@@ -201,10 +203,13 @@ impl Source {
 
 impl Key {
     fn new(path: &Path, name: Option<&OsStr>, number: u64) -> Self {
+        let bytes = path.as_os_str().as_encoded_bytes().iter();
+        let spelling = bytes.map(|&byte| if byte == b'/' { 0 } else { byte });
         Self {
-            path: path.to_owned(),
+            spelling: spelling.collect(),
             name: name.map(OsStr::to_owned),
             number,
+            path: path.to_owned(),
         }
     }
 }
@@ -228,7 +233,9 @@ impl Table {
     }
 
     fn at(&self, path: &Path) -> impl Iterator<Item = Row<'_>> {
-        self.tree(path).take_while(move |(key, _)| key.path == path)
+        // Another spelling, such as `a/./b`, must not share rows, because it sorts elsewhere.
+        self.tree(path)
+            .take_while(move |(key, _)| key.path.as_os_str() == path.as_os_str())
     }
 
     fn named(&self, path: &Path, name: Option<&OsStr>) -> impl Iterator<Item = Row<'_>> {

@@ -212,9 +212,17 @@ pub struct Guest {
 
 impl super::bindings::resources::Host for Guest {
     fn skip_edits(&mut self, buffer: u64, is_skipped: bool) {
-        let (buffer, state) = (BufferId::new(buffer), &self.state);
-        self.skipped.insert(buffer);
-        (self.skipped).retain(|id| state.buffer(*id).is_some() && (is_skipped || *id != buffer));
+        let buffer = BufferId::new(buffer);
+        if !is_skipped {
+            self.skipped.remove(&buffer);
+            return;
+        }
+
+        // Closed buffers are dropped only now and then, because a tool may skip each of thousands.
+        let exists = |id: &BufferId| self.state.buffer(*id).is_some();
+        if exists(&buffer) && self.skipped.insert(buffer) && self.skipped.len().is_power_of_two() {
+            self.skipped.retain(exists);
+        }
     }
 }
 
