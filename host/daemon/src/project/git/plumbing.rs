@@ -11,6 +11,7 @@ use std::time::{Duration, UNIX_EPOCH};
 
 use apex_history::apply::host::Git;
 use apex_history::timeline::commands::CLOCK_TICK;
+use rustix::fs::Access;
 
 use super::{Config, PROGRAM, Repository};
 use crate::storage::files::{name_of, path_of};
@@ -177,14 +178,21 @@ impl Git for Plumbing {
 /// Prepares git for the repository at a root, without the hooks, the file system monitor and the
 /// remotes through which a project's configuration could make any command run a program.
 pub(super) fn command(root: &Path) -> Command {
+    let directories = std::env::var_os("PATH").unwrap_or_default();
+    let absolute = std::env::split_paths(&directories).filter(|path| path.is_absolute());
+    let absolute = Vec::from_iter(absolute);
+
+    // To search a changed `PATH` itself, the standard library would fork the whole daemon.
+    let is_program =
+        |path: &PathBuf| path.is_file() && rustix::fs::access(path, Access::EXEC_OK).is_ok();
+    let mut candidates = absolute.iter().map(|directory| directory.join(PROGRAM));
+    let program = candidates.find(is_program);
+
     #[expect(
         clippy::disallowed_methods,
         reason = "it is part of the store, not a user's command"
     )]
-    let mut command = Command::new(PROGRAM);
-    let directories = std::env::var_os("PATH").unwrap_or_default();
-    let absolute = std::env::split_paths(&directories).filter(|path| path.is_absolute());
-
+    let mut command = Command::new(program.unwrap_or_else(|| PROGRAM.into()));
     command
         .env_clear()
         .env("PATH", std::env::join_paths(absolute).unwrap_or_default())
