@@ -77,6 +77,32 @@ fn only_the_adapter_matches_the_wording_of_messages() {
     });
 }
 
+/// Returns whether a line advises a command without the backticks by which a UI finds its label.
+fn advises_bare_command(line: &str) -> bool {
+    let verbs = ["; run ", "; choose ", "; use ", "; see "];
+    let mut places = verbs.iter().flat_map(|verb| line.match_indices(verb));
+    places.any(|(at, verb)| {
+        let advice = &line[at + verb.len()..];
+        // No row of the menu stands for a command with such an argument.
+        advice.starts_with(char::is_uppercase) && !advice.starts_with("Grant {")
+    })
+}
+
+#[test]
+fn advice_quotes_its_commands_so_that_the_menus_labels_replace_them() {
+    let folders = ["core/commands", "plugins/git"];
+    let mut code = Vec::from_iter(folders.into_iter().flat_map(code));
+    code.retain(|source| !source.is_test());
+
+    hold(&code, |path, text| {
+        let lines = without_tests(text).lines().map(str::trim);
+        lines
+            .filter(|line| !line.starts_with("//") && advises_bare_command(line))
+            .map(|line| format!("{path}: put the command in backticks in {line}"))
+            .collect()
+    });
+}
+
 #[test]
 fn the_rule_tells_wording_from_values() {
     assert!(matches_wording(

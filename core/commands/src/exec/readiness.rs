@@ -58,7 +58,7 @@ pub fn remedy(tool: &str, standing: Standing) -> Option<String> {
     Some(match standing {
         Standing::Enabled { .. } => return None,
         Standing::NotGranted => {
-            format!("{tool} needs permission; run Grants, or `apex tool grant {name}`")
+            format!("{tool} needs permission; run `Grants`, or `apex tool grant {name}`")
         }
         // Wanting a command is no reason to change files on save.
         Standing::Denied if tool == bundled_tools::FORMATTER => {

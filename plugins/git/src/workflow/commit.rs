@@ -93,7 +93,7 @@ pub async fn check_no_message(ctx: Context<'_>, operation: &Operation) -> Outcom
     if let Some(buffer) = window(ctx, Purpose::New).buffer()
         && message::is_edited(ctx.at, &buffer.text()?)
     {
-        return fail("+Commit has a message of yours; commit it or close that window first");
+        return fail("you have an unfinished commit message; commit it or close its window first");
     }
     Ok(())
 }

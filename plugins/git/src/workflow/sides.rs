@@ -35,7 +35,7 @@ pub async fn take_side(ctx: Context<'_>, path: Option<&Path>, choice: Choice) ->
         Choice::Ours => (0, "ours"),
         Choice::Theirs => (1, "theirs"),
         Choice::Both => {
-            return fail("both sides can be kept only between markers; use Ours or Theirs");
+            return fail("both sides can be kept only between markers; use `Ours` or `Theirs`");
         }
     };
     let status = ctx.at.status().await?;

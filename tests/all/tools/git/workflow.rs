@@ -211,7 +211,7 @@ fn conflicts_without_markers_take_either_side() {
     let status = run(&editor, "0", "Status");
     let expected = "U -é, * (binary)\n  U a (deleted by them)\n  U b (deleted by us)\n";
     assert!(status.ends_with(expected), "{status}");
-    refuse(&editor, "0", "Both", "use Ours or Theirs");
+    refuse(&editor, "0", "Both", "use `Ours` or `Theirs`");
     editor.home.file("b", b"by hand");
     menu(&mut editor, "g");
     answer(&mut editor, "Conflicts 3", "ooo");

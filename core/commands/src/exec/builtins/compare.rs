@@ -126,8 +126,7 @@ fn list(cx: &mut Context<'_>, list: List) -> Result {
 
 fn show_row(cx: &mut Context<'_>, view: ViewId, mode: Mode) -> Result {
     cx.task().moves_focus = mode == Mode::Focus;
-    let none =
-        || Error::alert("no row to compare here; choose `Changes`, or Compare on directories");
+    let none = || Error::alert("no row to compare here; choose `Changes`, or compare two folders");
     let (list, id) = lists::current(&cx.env, view).ok_or_else(none)?;
     if list == changes::LIST {
         return changes::show_row(cx, view, mode);

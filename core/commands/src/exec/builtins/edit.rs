@@ -378,7 +378,7 @@ fn fetch(cx: &mut Context<'_>, script: Script, source: Source) -> Result {
                 && !script.changes_only_private()
             {
                 let message =
-                    format!("{path} is private and this buffer is not; run Private here first");
+                    format!("{path} is private and this buffer is not; run `Private` here first");
                 return resume(cx, script, Err(Error::logged(message)));
             }
             let message = FileRequest::Read { directory, path };

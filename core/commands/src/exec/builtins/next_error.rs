@@ -194,7 +194,7 @@ impl Step {
         let Some(source) = self.sources.pop_front() else {
             return Err(Error::hint(match self.missing {
                 Some(path) => format!("no such file: {path}"),
-                None => "no errors or other locations; run Build to get some".into(),
+                None => "no errors or other locations; run `Build` to get some".into(),
             }));
         };
         self.sources.retain(|other| *other != source);

@@ -116,7 +116,7 @@ pub(crate) fn format_on_save(cx: &mut Context<'_>, call: &Call) -> Result {
     cx.ask(Purpose::Other, request, move |cx, reply| {
         reply.answer?;
         cx.say(if is_on {
-            "saving now formats and tidies; FormatOnSave off undoes this"
+            "saving now formats and tidies; `FormatOnSave off` undoes this"
         } else {
             "saving no longer formats or tidies"
         });

@@ -108,7 +108,7 @@ fn show_first(cx: &mut Context<'_>) -> Result {
         let view = ViewId::Body(window);
         cx.focus(view, open::ROWS_MIN)?;
         open::reveal(cx, view, Span::at(start))?;
-        cx.say("run Reapply again to take your side of this conflict");
+        cx.say("this is the conflict; run `Reapply` again to take your side");
         if cx.task().script.is_none() && comparisons::is_available(&cx.env) {
             compare(
                 cx,
@@ -225,7 +225,9 @@ impl Choice {
             return Err(refuse("the conflict is about this window; edit it by hand"));
         }
         if source.is_private() && !file.is_private() {
-            return Err(refuse("the text is private; run Private in its file first"));
+            return Err(refuse(
+                "the text is private; run `Private` in its file first",
+            ));
         }
         let at = self.block.locate(file.text()).map_err(|mismatch| {
             refuse(match mismatch {

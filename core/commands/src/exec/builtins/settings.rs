@@ -198,7 +198,7 @@ pub(crate) fn encoding(cx: &mut Context<'_>, call: &Call) -> Result {
         cx.scan(body, plan, move |cx, (base, change, name)| {
             let change = change.map_err(|error| Error::logged(format!("Encoding: {error}")))?;
             let action = if change.is_conversion() {
-                "Put will convert the file to"
+                "saving will convert the file to"
             } else {
                 "reading the file as"
             };

@@ -266,7 +266,7 @@ fn close_column(cx: &mut Context<'_>, view: ViewId) -> Result {
     let checked = windows.clone();
     confirm(cx, Closing::by("Delcol", view, windows), move |cx| {
         if self::column(&cx.env, view)? != (column, checked) {
-            return Err(Error::alert("the column has changed; run Delcol again"));
+            return Err(Error::alert("the column has changed; run `Delcol` again"));
         }
         windows::close_column(cx.env.node_mut(), column)?;
         cx.emit(Effect::Closed);

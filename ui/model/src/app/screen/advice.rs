@@ -118,6 +118,7 @@ impl<'a> Advisor<'a> {
 
         let name = match command {
             "Put NAME" => "save-as",
+            "FormatOnSave off" => "FormatOnSave",
             "Grants" => "permission-requests",
             "Tools -offer" => "add-language-support",
             "History since" => "project-history",

@@ -381,7 +381,10 @@ fn the_daemon_learns_for_which_tool_a_key_waits() {
 fn a_command_of_a_tool_that_is_not_running_says_why_and_avoids_the_shell() {
     for (state, expected) in [
         (Some(RunState::Compiling), "lsp is being compiled"),
-        (Some(RunState::Waiting), "lsp needs permission; run Grants"),
+        (
+            Some(RunState::Waiting),
+            "lsp needs permission; run `Grants`",
+        ),
         (Some(RunState::Denied), "lsp is denied; run Grant lsp"),
         (
             Some(RunState::Failed),

@@ -92,7 +92,7 @@ impl Writer {
             format!("f{}\n{control}", head(number))
         } else if self.text.len() as u64 + buffer.text().len_bytes() > LEN_MAX {
             return Err(Error::logged(format!(
-                "Dump: more than {} MiB of unsaved text; Put large files first",
+                "Dump: more than {} MiB of unsaved text; save large files first",
                 LEN_MAX >> 20
             )));
         } else {

@@ -164,7 +164,7 @@ pub(super) fn current_file(env: &Env<'_>, view: ViewId) -> Option<String> {
 }
 
 fn no_row() -> Error {
-    Error::alert("no version is chosen; run History first")
+    Error::alert("no version is chosen; select one in a history first")
 }
 
 pub(super) fn compare_row(cx: &mut Context<'_>, view: ViewId, mode: Mode) -> Result {
@@ -228,7 +228,7 @@ pub(super) fn restore_rows(cx: &mut Context<'_>, view: ViewId, wanted: Rows) -> 
     let new_count = subjects.iter().filter(|it| it.id.is_none()).count();
     if new_count == subjects.len() {
         return Err(Error::alert(
-            "a new file has no earlier version; History never deletes files",
+            "a new file has no earlier version; restoring never deletes files",
         ));
     }
     let target = |it: Subject| {

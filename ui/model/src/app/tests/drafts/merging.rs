@@ -103,7 +103,7 @@ fn a_conflict_costs_only_its_hunk_and_can_be_reapplied() {
         room.world.run();
         room.world.act(ui, "key F8\ntype Reapply\\n");
         assert!(
-            room.world.status(ui).contains("Reapply again"),
+            room.world.status(ui).contains("again to take your side"),
             "{}",
             room.world.status(ui)
         );
