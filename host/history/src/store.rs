@@ -46,6 +46,8 @@ const SALVAGE: &str = "history.sqlite.salvage";
 const DAMAGED_PREFIX: &str = "history.sqlite.damaged-";
 /// The most bytes of versions that wait. If they cannot be written, the oldest are dropped.
 const PENDING_LEN_MAX: usize = 64 << 20;
+/// The most bytes of versions that wait for the end of their run of edits.
+const INTERIM_LEN_MAX: usize = 4 << 20;
 /// What a version counts in addition to its contents.
 const OVERHEAD_LEN: usize = 1 << 10;
 /// Looking removes nothing from the store, until it has this many times its size.
@@ -130,6 +132,12 @@ impl Store {
     pub(crate) fn push(&mut self, update: Update) {
         self.pending_len += weight(&update);
         self.pending.push(update);
+    }
+
+    /// Returns whether the waiting updates need no transaction of their own.
+    pub(crate) fn can_wait(&self) -> bool {
+        let is_interim = |update: &Update| matches!(update, Update::Add(new) if new.is_interim);
+        self.pending_len <= INTERIM_LEN_MAX && self.pending.iter().all(is_interim)
     }
 
     /// Keeps the waiting versions within their limit.

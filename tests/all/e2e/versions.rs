@@ -86,6 +86,21 @@ fn text_is_kept_before_anything_discards_it() {
 }
 
 #[test]
+fn a_burst_of_a_tools_edits_is_not_stored_edit_by_edit() {
+    let (home, _daemon, mut history) = start(b"0");
+    let path = home.files().join("a");
+    let mut tool = Peer::follow(&home);
+    for _ in 0..10 {
+        tool.edit(&path, Span::at(0), "t").unwrap();
+    }
+
+    // A busy machine can put a pause between two of them.
+    let texts = history.texts("a");
+    assert!(texts.len() < 6, "{texts:?}");
+    assert_eq!(texts.last().unwrap(), "tttttttttt0");
+}
+
+#[test]
 fn text_that_is_undone_beside_another_typist_is_kept() {
     let (home, _daemon, mut history) = start(b"one two");
     let path = home.files().join("a");

@@ -9,9 +9,10 @@ use apex_replica::model::entry::{ApplyLimits, BufferOp, Entry, SaveCause, Saved}
 use apex_replica::model::format::charset_of;
 use apex_replica::model::records::{BLANK_CONTENT, UNDOES};
 use apex_replica::stored::history::UNDONE;
-use apex_replica::text::Text;
 use apex_replica::text::charset::Charset;
+use apex_replica::text::edit::{self, Bias, Splice};
 use apex_replica::text::lines::BOM;
+use apex_replica::text::{Span, Text};
 
 use crate::clock::now_ms;
 use crate::model::author::Author;
@@ -37,7 +38,7 @@ pub(super) const EDITED: &str = "edited";
 pub(super) struct Arrival<'a> {
     pub(super) time_ms: u64,
     pub(super) author: &'a Author,
-    /// Whether each undo group is a change of its own, as opposed to a piece of typing.
+    /// Whether each undo group is a change of its own, as opposed to a piece of a burst.
     pub(super) is_stepwise: bool,
     pub(super) is_recovery: bool,
     pub(super) limits: &'a ApplyLimits,
@@ -52,6 +53,8 @@ pub(super) struct Follower {
     status: Status,
     /// When the present run of edits started, and how many versions it has had.
     run: Option<(u64, u32)>,
+    /// The stretch from the first to the last character that is in no version.
+    unstored: Option<Span>,
     /// The unstored text before the newest undo group, which may turn out to discard it.
     displaced: Option<Moment>,
     /// The saved text before an addition at its end, which may turn out to be a reload.
@@ -92,6 +95,7 @@ impl Follower {
             changed_ms: now_ms(),
             status: Status::Stale,
             run: None,
+            unstored: None,
             displaced: None,
             shorter: None,
             recent: VecDeque::new(),
@@ -125,6 +129,10 @@ impl Follower {
                 at.author.clone_into(&mut self.author);
             }
             self.run.get_or_insert((at.time_ms, 0));
+            self.unstored = match op {
+                BufferOp::Edit { splices, .. } => with_insertions(self.unstored, splices),
+                _ => Some(Span::new(0, self.buffer.text().len())),
+            };
         }
         if name != self.buffer.name() {
             self.is_new_file = !self.path().exists();
@@ -200,20 +208,42 @@ impl Follower {
                 }
                 let removed: u64 = splices.iter().map(|splice| splice.at.len()).sum();
                 let is_large = removed >= self.buffer.text().len().clamp(2, REMOVED_COUNT_MIN);
+                // A macro can remove a line at every turn, and the store has those lines already.
+                let continues_group = group.is_some() && !is_new_group;
+                let is_loss = is_large && (!continues_group || self.removes_unstored(splices));
                 let is_new_author = *at.author != self.author && !self.is_reaction(op, at);
-                let is_due = is_large || is_new_author || (is_new_group && at.is_stepwise);
+                let is_due = is_loss || is_new_author || (is_new_group && at.is_stepwise);
                 let (_, count) = self.run.get_or_insert((at.time_ms, 0));
                 // Taking back an agent's work relies on versions that never mix it with others'.
                 let is_handover = at.author.is_agent() != self.author.is_agent();
                 if is_handover || (is_due && *count < RUN_VERSION_COUNT_MAX) {
                     *count += 1;
-                    self.flush(EDITED, out);
+                    out.push(Update::Add(self.interim_version()));
+                    self.mark_stored();
                 }
             }
             (Status::Edited, _) => self.flush("before undo", out),
             (Status::Stepped, _) => {}
         }
         Some(next)
+    }
+
+    /// Returns whether an edit may remove text that is in no version.
+    fn removes_unstored(&self, splices: &[Splice]) -> bool {
+        let Some(unstored) = self.unstored else {
+            return false;
+        };
+        let overlaps = |at: Span| at.q0 < unstored.q1 && unstored.q0 < at.q1;
+        splices.iter().any(|splice| overlaps(splice.at))
+    }
+
+    /// Returns the present text, which has been edited, as a version in the middle of a run.
+    fn interim_version(&self) -> NewVersion {
+        let is_undone = self.status == Status::Stepped;
+        NewVersion {
+            is_interim: true,
+            ..self.unsaved(if is_undone { UNDONE } else { EDITED })
+        }
     }
 
     /// Returns whether an operation only adds to the end of a long file that is as on disk.
@@ -309,6 +339,13 @@ impl Follower {
         Some((self.changed_ms + PAUSE_MS).min(start_ms + RUN_MS_MAX))
     }
 
+    /// Lets the present run have its full number of versions from here on.
+    pub(super) const fn renew_run(&mut self) {
+        if let Some((_, count)) = &mut self.run {
+            *count = 0;
+        }
+    }
+
     /// Ends a run of edits that has paused, or has lasted too long.
     pub(super) fn tick(&mut self, now_ms: u64, out: &mut Vec<Update>) {
         let Some((start_ms, _)) = self.run else {
@@ -340,6 +377,7 @@ impl Follower {
 
     pub(super) fn mark_stored(&mut self) {
         self.status = Status::StoredAt(now_ms());
+        self.unstored = None;
         self.displaced = None;
     }
 
@@ -379,4 +417,15 @@ impl Follower {
             ..NewVersion::of_text(&self.path(), &moment.text, moment.charset, reason)
         }
     }
+}
+
+/// Returns a stretch as it is after an edit, widened to include all that the edit inserts.
+fn with_insertions(stretch: Option<Span>, splices: &[Splice]) -> Option<Span> {
+    let insertions = splices.iter().filter(|splice| !splice.text.is_empty());
+    let parts = insertions.map(|splice| splice.at).chain(stretch);
+    let whole = parts.reduce(|a, b| Span::new(a.q0.min(b.q0), a.q1.max(b.q1)))?;
+    Some(Span::new(
+        edit::map(splices, whole.q0, Bias::Left),
+        edit::map(splices, whole.q1, Bias::Right),
+    ))
 }

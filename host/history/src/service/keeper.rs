@@ -76,6 +76,8 @@ impl Keeper {
             self.recorder
                 .apply(record, now, &mut self.store.policy, &mut Vec::new());
         }
+        // Entries have no times, so all the old ones have counted as one run.
+        self.recorder.followers().for_each(Follower::renew_run);
         self.follow(new, None, now);
         self.flush_edits();
         self.recorder = Recorder::new();
@@ -384,10 +386,19 @@ impl Keeper {
 
     pub(super) fn tick(&mut self, now: u64) {
         self.with_followers(|follower, out| follower.tick(now, out));
-        if !self.store.is_failing() || now.abs_diff(self.committed_ms) >= RETRY_MS {
+
+        let is_due = if self.store.is_failing() {
+            now.abs_diff(self.committed_ms) >= RETRY_MS
+        } else {
+            // A run is stored in one transaction when it ends. Until then, the journal has it.
+            let has_run = |follower: &mut Follower| follower.run_end().is_some();
+            !(self.store.can_wait() && self.recorder.followers().any(has_run))
+        };
+        if is_due {
             self.committed_ms = now;
             self.store.commit().ok();
         }
+
         if now.abs_diff(self.maintained_ms) >= MAINTENANCE_MS {
             self.maintained_ms = now;
             self.store.maintain(now, false);

@@ -183,12 +183,17 @@ impl Recorder {
                     Some(origin) if origin.author == SERVER => Author::Command,
                     origin => self.author(origin.map_or(entry.attachment, |it| it.author)),
                 };
+                // Vim's `g-` goes back by one command, whoever has carried it out.
+                let is_stepwise = self.has_vim_keys
+                    || match author {
+                        Author::Tool(_) => false,
+                        Author::User => entry.attachment == SERVER,
+                        _ => true,
+                    };
                 let arrival = Arrival {
                     time_ms,
                     author: &author,
-                    is_stepwise: self.has_vim_keys
-                        || author != Author::User
-                        || entry.attachment == SERVER,
+                    is_stepwise,
                     is_recovery: self.is_recovering,
                     limits: &self.limits,
                 };

@@ -42,6 +42,31 @@ fn typing_becomes_a_version_at_a_pause_or_after_a_minute() {
     assert_eq!([first.bytes.len(), second.bytes.len()], [60, 70]);
 }
 
+#[test]
+fn removals_within_an_undo_step_make_a_version_only_if_their_text_has_none() {
+    let mut follower = Follower::new(Buffer::new(BufferKind::File, "/a".into()));
+    let limits = State::new().meta().limits;
+    let mut version_count_after = |at: Span, text: &str, group: u64| {
+        let op = BufferOp::Edit {
+            splices: vec![Splice::new(at, text)].into(),
+            group: Some(GroupId::new(group)),
+            dot: None,
+        };
+        let (entry, arrival) = arrive(&op, 0, &limits);
+        let mut out = Vec::new();
+        assert!(follower.apply(&entry, &op, &arrival, &mut out));
+        out.len()
+    };
+
+    assert_eq!(version_count_after(Span::at(0), &"a".repeat(1000), 1), 0);
+    assert_eq!(version_count_after(Span::new(0, 100), "b", 2), 1);
+    for start in 1..5 {
+        let line = Span::new(start, start + 100);
+        assert_eq!(version_count_after(line, "b", 2), 0);
+    }
+    assert_eq!(version_count_after(Span::new(4, 104), "", 2), 1);
+}
+
 fn timeline_of(dir: &TempDir, fixture: &[u8]) -> Timeline {
     dir.write(NAME, fixture);
     let history = History::start(dir.path(), |_| false, drop);

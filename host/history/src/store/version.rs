@@ -62,6 +62,8 @@ pub(crate) struct NewVersion {
     pub(crate) reason: String,
     /// Whether the file did not exist before. It counts only for a file's first version.
     pub(crate) is_new_file: bool,
+    /// Whether it is from the middle of a run of edits, which the journal can repeat.
+    pub(crate) is_interim: bool,
 }
 
 impl NewVersion {
@@ -77,6 +79,7 @@ impl NewVersion {
             author: Author::Disk,
             reason: reason.into(),
             is_new_file: false,
+            is_interim: false,
         }
     }
 
