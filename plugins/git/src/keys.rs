@@ -1,9 +1,7 @@
 //! The keys of the tool's windows. The manifest has the labels of their commands, and the menu.
 
 use apex_sdk::keymaps::{self, Binding, Scope};
-use apex_sdk::{Call, Level, desk, log};
-
-use crate::question;
+use apex_sdk::{Call, Level, log};
 
 /// The last argument of a command that a button runs on its own conflict or hunk.
 pub const AT_BUTTON: &str = "--button";
@@ -90,15 +88,4 @@ pub fn bind(window: &str, keys: &[Key]) {
 
 pub fn is_button(call: &Call) -> bool {
     call.text.split_whitespace().next_back() == Some(AT_BUTTON)
-}
-
-/// Returns the keys that open git's part of the menu. The acme preset has no such keys.
-pub fn menu() -> Option<&'static str> {
-    if question::is_acme() {
-        return None;
-    }
-    match desk::setting("keys").as_deref() {
-        Some("vim") => Some("Space g"),
-        _ => Some("Ctrl-K g"),
-    }
 }

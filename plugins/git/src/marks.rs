@@ -30,7 +30,7 @@ use crate::text::hunks::Ranges;
 use crate::text::lines::Lines;
 use crate::watcher::poll_interval;
 
-use crate::{conflict, keys, offers, paint};
+use crate::{conflict, offers, paint, question};
 
 const LAYERS: [&str; 4] = ["git", "inline", "conflicts", "blame"];
 const BUTTON_LAYER: &str = "conflict-buttons";
@@ -533,7 +533,7 @@ impl Shown {
         if self.is_displaced {
             return ([Layer::default(), inline, Layer::default(), blame], painted);
         }
-        let conflicts = offers::conflicts(conflicts, self.guide.operation(), keys::menu());
+        let conflicts = offers::conflicts(conflicts, self.guide.operation(), !question::is_acme());
         ([signs, inline, conflicts, blame], painted)
     }
 
@@ -546,7 +546,8 @@ impl Shown {
         let offer = self
             .guide
             .offer(buffer, text, conflicts, self.baseline.as_ref());
-        buttons.extend(offer.map(|(step, place)| offers::next_step(step, place, keys::menu())));
+        let has_menu = !question::is_acme();
+        buttons.extend(offer.map(|(step, place)| offers::next_step(step, place, has_menu)));
         buttons
     }
 

@@ -13,18 +13,15 @@ use crate::operation::Operation;
 const CONFLICT_STYLE: &str = "diff.delta.conflict";
 /// The most items that one conflict needs.
 const CONFLICT_ITEM_COUNT: usize = 8;
+/// Only a UI knows the key that opens its menu, and its status row shows that.
+const MENU_KEYS: &str = "in the menu: g, then o ours, t theirs, a both, n next";
 
-/// Shades and names the sides of each conflict. `menu` has the keys that open git's menu.
-pub fn conflicts(
-    conflicts: &[Conflict],
-    operation: Option<&Operation>,
-    menu: Option<&str>,
-) -> Layer {
+/// Shades and names the sides of each conflict.
+pub fn conflicts(conflicts: &[Conflict], operation: Option<&Operation>, has_menu: bool) -> Layer {
     let [our_name, their_name] = match operation.map(Operation::sides) {
         Some([ours, theirs]) => [format!("ours: {ours}"), format!("theirs: {theirs}")],
         None => ["ours", "theirs"].map(String::from),
     };
-    let keys = menu.map(|menu| format!("{menu}, then o ours, t theirs, a both, n next"));
 
     let mut layer = Layer::default();
     let most = Layer::ITEM_COUNT_MAX / CONFLICT_ITEM_COUNT;
@@ -38,8 +35,8 @@ pub fn conflicts(
         layer.style(end, "info");
         layer.end_of_line(start, "ui.virtual", our_name.clone());
         layer.end_of_line(end, "ui.virtual", their_name.clone());
-        if let Some(keys) = &keys {
-            layer.end_of_line(separator, "ui.virtual", keys.clone());
+        if has_menu {
+            layer.end_of_line(separator, "ui.virtual", String::from(MENU_KEYS));
         }
     }
     layer
@@ -74,7 +71,7 @@ pub fn buttons(spans: impl Iterator<Item = Span>, choices: &[(&str, &str)]) -> V
 }
 
 /// Returns the button that offers a step, with the keys that take it too.
-pub fn next_step(step: NextStep, place: u64, menu: Option<&str>) -> Button {
+pub fn next_step(step: NextStep, place: u64, has_menu: bool) -> Button {
     let (label, command, key) = match step {
         NextStep::Conflict => (
             "Next conflict".into(),
@@ -97,9 +94,10 @@ pub fn next_step(step: NextStep, place: u64, menu: Option<&str>) -> Button {
     Button {
         at: between(place, place),
         place: ButtonPlace::Above,
-        label: match menu {
-            Some(menu) => format!("{label} ({menu} {key})"),
-            None => label,
+        label: if has_menu {
+            format!("{label} (menu: g {key})")
+        } else {
+            label
         },
         command,
     }

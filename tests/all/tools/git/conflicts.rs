@@ -36,8 +36,9 @@ fn buttons_lead_through_a_rebase() {
         .ui
         .wait_for("ours: main, which you are rebasing onto");
     editor.ui.wait_for("theirs: your commit from topic");
+    editor.ui.wait_for("=======  in the menu: g, then o ours");
     click(&mut editor, "[Keep theirs]");
-    press(&mut editor, "Next conflict (");
+    press(&mut editor, "Next conflict (menu: g n)");
     press(&mut editor, "Keep both");
 
     // Undo withdraws the offer, and a marker that is left over is neither saved nor staged.
