@@ -13,7 +13,7 @@ use apex_sdk::{Call, Error, Event, Progress, Result, Tool, overlays, panels};
 
 use crate::batch::{Step, Transfer};
 use crate::operations::{Ended, Naming, Operations, Outcome};
-use crate::view::View;
+use crate::view::{OTHER_FOLDER, View};
 
 /// The most projects that keep their tree. A tool can have only a few panels.
 const VIEW_COUNT_MAX: usize = 6;
@@ -116,13 +116,28 @@ impl Tree {
             Some(index) => self.views.remove(index),
             None => View::new(root?)?,
         };
-        if self.views.len() >= VIEW_COUNT_MAX {
-            self.views.remove(0).close()?;
-        }
         if let Some(file) = &file {
             view.reveal(file);
             // After `apex src`, the user expects to see what that directory holds.
             view.try_expand(file);
+        }
+        self.present(call, view)
+    }
+
+    /// Shows the tree of another of the project's folders.
+    fn switch(&mut self, call: &Call, root: &str) -> Result {
+        let mut view = match self.views.iter().position(|view| view.root() == root) {
+            Some(index) => self.views.remove(index),
+            None => View::new(root.into())?,
+        };
+        view.reveal(root);
+        self.present(call, view)
+    }
+
+    /// Shows a tree, and makes it the latest.
+    fn present(&mut self, call: &Call, mut view: View) -> Result {
+        if self.views.len() >= VIEW_COUNT_MAX {
+            self.views.remove(0).close()?;
         }
         let shown = view.show(call.is_interactive().then_some(call.call));
         self.views.push(view);
@@ -135,8 +150,15 @@ impl Tree {
     }
 
     fn open(&mut self, call: &Call) -> Result {
+        if self.view_in(call).is_some()
+            && let Some(id) = panels::row_of(call.call)
+            && let Some(root) = id.strip_prefix(OTHER_FOLDER)
+        {
+            return self.switch(call, root);
+        }
+
         let (Some(path), Some(index)) = (self.row(call)?, self.view_in(call)) else {
-            return Err(Error::failed("this is not the file tree; run Tree first"));
+            return Err(Error::failed("this is not the file tree; run `Tree` first"));
         };
         if !self.views[index].toggle(&path)? {
             proposals::propose(&[Change::Open(path)])?;

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use apex_sdk::{BufferInfo, Error, Result, WindowId, desk, session};
+use apex_sdk::{BufferInfo, Error, Result, WindowId, desk, files, session};
 
 /// Returns the file or directory that a window shows, by the name in its tag.
 pub fn of_window(window: WindowId) -> Option<String> {
@@ -19,6 +19,18 @@ pub fn of_window(window: WindowId) -> Option<String> {
 pub fn resolved(window: WindowId) -> Option<String> {
     let file = || body_of(window)?.settings().ok()?.remove("project.file");
     file().or_else(|| of_window(window))
+}
+
+/// Returns the root of the session's project, and those that the user has added to it.
+pub fn project_folders() -> Vec<String> {
+    let mut buffers = session::buffers().into_iter();
+    let settings = buffers.find_map(|buffer| buffer.settings().ok());
+    let lines = settings.and_then(|mut settings| settings.remove("project.folders"));
+
+    // The root of a folder that was deleted would be that of its parent.
+    let exists = |folder: &&str| matches!(files::kind(folder), Ok(1..));
+    let folders = lines.iter().flat_map(|lines| lines.lines()).filter(exists);
+    Vec::from_iter(folders.filter_map(|folder| files::root(folder).ok()))
 }
 
 fn body_of(window: WindowId) -> Option<BufferInfo> {

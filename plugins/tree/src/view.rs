@@ -1,8 +1,10 @@
 //! The panel of one project, kept in step with the disk and the focus.
+//!
+//! Each of the project's other folders is one collapsed row, which leads to that folder's panel.
 
 use apex_sdk::directories::Listing;
 use apex_sdk::keymaps::{self, Binding, Scope};
-use apex_sdk::panels::{self, Panel, Table, TableRow};
+use apex_sdk::panels::{self, Panel, Row, Table, TableRow};
 use apex_sdk::types::CallId;
 use apex_sdk::{
     BufferId, ErrorKind, Event, RequestEvent, Result, Side, WindowId, directories, files, session,
@@ -17,6 +19,8 @@ use crate::status::Status;
 const SUFFIX: &str = "/+tree";
 /// The stored paths of the expanded directories, separated by NUL.
 const EXPANDED: &str = "expanded";
+/// Precedes another folder's path in the id of its row, so that no command takes it for a file.
+pub const OTHER_FOLDER: &str = "folder ";
 const KEYS: [(&str, &str); 13] = [
     ("Space", "TreeOpen"),
     ("a", "NewFile"),
@@ -36,6 +40,8 @@ const KEYS: [(&str, &str); 13] = [
 pub struct View {
     outline: Outline,
     status: Status,
+    /// The roots of the session's project.
+    folders: Vec<String>,
     /// The request that watches the expanded directories, and their paths.
     watch: Option<(u64, Vec<String>)>,
     /// The rows that the panel has.
@@ -56,6 +62,7 @@ impl View {
         let mut view = Self {
             outline: Outline::new(root, listing),
             status: Status::default(),
+            folders: paths::project_folders(),
             watch: None,
             shown: Vec::new(),
             current: None,
@@ -104,7 +111,7 @@ impl View {
             on_drop: "TreeDrop".into(),
             multiple: true,
         };
-        self.shown = self.outline.rows(&self.status.marks);
+        self.shown = self.rows();
         panels::show_table(&table, &self.shown, self.current.take().as_deref(), focus)
     }
 
@@ -170,6 +177,8 @@ impl View {
             .iter()
             .for_each(|it| self.reread(it));
         self.status.invalidate();
+        self.folders = paths::project_folders();
+        self.is_changed = true;
     }
 
     pub fn handle(&mut self, event: &Event) -> Result {
@@ -214,7 +223,7 @@ impl View {
         if !std::mem::take(&mut self.is_changed) {
             return Ok(());
         }
-        let rows = self.outline.rows(&self.status.marks);
+        let rows = self.rows();
         if rows != self.shown || self.current.is_some() {
             match panels::update_table(&self.name(), &rows, self.current.take().as_deref()) {
                 Err(error) if error.kind() == ErrorKind::NotFound => self.is_changed = true,
@@ -231,6 +240,22 @@ impl View {
             storage::store(Some(self.outline.root()), EXPANDED, Some(stored.as_bytes()))?;
         }
         Ok(())
+    }
+
+    /// The other folders come first, because they would be out of sight below a long listing.
+    fn rows(&self) -> Vec<TableRow> {
+        let own = self.outline.rows(&self.status.marks);
+        let is_library = self.folders.iter().all(|root| root != self.root());
+        if is_library {
+            return own;
+        }
+
+        let collapsed = |root: &String| {
+            let row = Row::new(format!("{OTHER_FOLDER}{root}"), 0).branch(false);
+            TableRow::from(row.text(paths::split(root).1, "markup.bold"))
+        };
+        let others = self.folders.iter().filter(|root| *root != self.root());
+        others.map(collapsed).chain(own).collect()
     }
 
     fn name(&self) -> String {

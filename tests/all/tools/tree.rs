@@ -271,6 +271,27 @@ fn the_first_screen_follows_the_directory_in_which_apex_starts() {
 }
 
 #[test]
+fn every_folder_of_the_project_has_a_row_that_opens_its_tree() {
+    let home = Home::new();
+    let folders = ["shop", "blog", "api"];
+    for folder in folders {
+        fs::create_dir_all(home.files().join(folder).join(".git")).unwrap();
+        home.file(&format!("{folder}/.git/config"), b"");
+        home.file(&format!("{folder}/{folder}.txt"), b"");
+    }
+    home.add_tool("tree");
+    let mut ui = Pty::apex_of(&home, &folders, |command| command.cwd(home.files()));
+    ui.wait_for("shop.txt");
+
+    for folder in ["api", "blog", "shop"] {
+        let row = ui.wait_for(&format!("▸ {folder}"));
+        ui.click(Button::B1, row);
+        ui.wait_for(&format!("{folder}.txt"));
+    }
+    ui.wait_gone("blog.txt");
+}
+
+#[test]
 fn a_deleted_file_takes_its_window_with_it() {
     let mut editor = project(true);
     editor.command("New next.txt");
