@@ -29,6 +29,8 @@ use crate::text::{self, Encoding};
 
 /// Modification times come from a coarse clock, which can be this far behind.
 const CLOCK_LAG_MS: u64 = 20;
+/// How many closed files are loaded at once. They are then checked in one call, which has a limit.
+const LOAD_COUNT_MAX: usize = 128;
 const MAY_DIFFER: &str = "the server's copy may differ; open it and try again";
 
 /// The text that a server had when it received a request.
@@ -109,7 +111,7 @@ pub struct Transaction {
     pub scope: Option<Scope>,
     edits: BTreeMap<String, BufferEdit>,
     operations: Operations,
-    loaded: Vec<BufferId>,
+    loaded: BTreeMap<String, BufferId>,
 }
 
 impl Transaction {
@@ -121,7 +123,7 @@ impl Transaction {
             saves: false,
             scope: None,
             edits: BTreeMap::new(),
-            loaded: Vec::new(),
+            loaded: BTreeMap::new(),
         }
     }
 
@@ -160,22 +162,58 @@ impl Transaction {
     }
 
     async fn add_changes(&mut self, changes: Vec<DocumentChange>) -> Result {
-        for change in join_edits(changes) {
-            match change {
-                DocumentChange::Edit {
-                    text_document,
-                    edits,
-                } => {
-                    self.add_edits(&text_document, edits).await?;
-                }
-                DocumentChange::File { operation, options } => {
-                    self.operations
-                        .add(&operation, &options.unwrap_or_default())?;
-                }
+        let mut rest = join_edits(changes).into_iter().peekable();
+        while rest.peek().is_some() {
+            let slice = Vec::from_iter(rest.by_ref().take(LOAD_COUNT_MAX));
+            self.load_together(&slice).await;
+            for change in slice {
+                self.add_change(change).await?;
             }
         }
         self.edits.retain(|_, edit| edit.text != *edit.base.text());
         self.check_renaming()
+    }
+
+    async fn add_change(&mut self, change: DocumentChange) -> Result {
+        match change {
+            DocumentChange::Edit {
+                text_document,
+                edits,
+            } => self.add_edits(&text_document, edits).await,
+            DocumentChange::File { operation, options } => {
+                let options = options.unwrap_or_default();
+                self.operations.add(&operation, &options)?;
+                Ok(())
+            }
+        }
+    }
+
+    /// Asks for the closed files of some changes at once, which spares each a round trip. After a
+    /// failure, [`Self::load`] asks again and reports it.
+    async fn load_together(&mut self, changes: &[DocumentChange]) {
+        // After a file operation, a name may no longer mean the file that has it now.
+        if changes.len() < 2 || !self.operations.paths().is_empty() {
+            return;
+        }
+
+        let mut requests = Vec::new();
+        for change in changes {
+            let DocumentChange::Edit { text_document, .. } = change else {
+                break;
+            };
+            if let Ok(path) = self.operations.project_path(&text_document.uri)
+                && !self.snapshot.documents.contains_key(&path)
+                && let Ok(request) = files::load(&path)
+            {
+                requests.push((path, tasks::finished(request)));
+            }
+        }
+
+        for (path, request) in requests {
+            if let Ok(response) = request.await {
+                self.loaded.insert(path, response.buffer);
+            }
+        }
     }
 
     /// Lets the timeline record an edit of several files. The edit does not depend on that.
@@ -340,8 +378,12 @@ impl Transaction {
     }
 
     async fn load(&mut self, path: &str) -> Result<BufferId> {
+        if let Some(buffer) = self.loaded.get(path) {
+            return Ok(*buffer);
+        }
+
         let buffer = tasks::finished(files::load(path)?).await?.buffer;
-        self.loaded.push(buffer);
+        self.loaded.insert(path.into(), buffer);
         Ok(buffer)
     }
 
@@ -353,7 +395,7 @@ impl Transaction {
 
 impl Drop for Transaction {
     fn drop(&mut self) {
-        self.loaded.drain(..).for_each(files::unload);
+        self.loaded.values().copied().for_each(files::unload);
     }
 }
 
