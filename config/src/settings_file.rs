@@ -191,8 +191,7 @@ pub fn template() -> String {
 pub fn with_value(text: &str, key: &str, value: &str) -> Option<String> {
     let old = SettingsFile::parse(text);
     let body = text.trim_start_matches('\u{feff}');
-    let ending = ["\r\n", "\r"].into_iter().find(|end| body.contains(end));
-    let ending = ending.unwrap_or("\n");
+    let ending = line_ending(body);
     let last = if ending == "\r" { '\r' } else { '\n' };
     let mut lines: Vec<_> = body.split_inclusive(last).map(String::from).collect();
     let assignment = |name: &str| format!("{name} = {}", Value::from(value));
@@ -222,9 +221,47 @@ pub fn with_value(text: &str, key: &str, value: &str) -> Option<String> {
     (new.values == expected && new.errors.len() == old.errors.len()).then_some(changed)
 }
 
+/// Returns a file's text without the line that sets a key, if it has one. Returns `None` if that
+/// would change anything else, or leave the key set.
+#[must_use]
+pub fn without_key(text: &str, key: &str) -> Option<String> {
+    let mut old = SettingsFile::parse(text);
+    let Some(number) = old.lines.get(key) else {
+        return Some(text.into());
+    };
+
+    let body = text.trim_start_matches('\u{feff}');
+    let last = line_ending(body).chars().next_back()?;
+    let mut lines = Vec::from_iter(body.split_inclusive(last));
+    *lines.get_mut(number - 1)? = "";
+
+    let changed = text[..text.len() - body.len()].to_owned() + &lines.concat();
+    let new = SettingsFile::parse(&changed);
+    old.values.remove(key);
+    (new.values == old.values && new.errors.len() == old.errors.len()).then_some(changed)
+}
+
+fn line_ending(text: &str) -> &'static str {
+    let ending = ["\r\n", "\r"].into_iter().find(|end| text.contains(end));
+    ending.unwrap_or("\n")
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_key_is_removed_without_touching_the_rest() {
+        for (old, new) in [
+            ("# rulers = 1\n", Some("# rulers = 1\n")),
+            ("\u{feff}rulers = '88'\r\ntab = 2", Some("\u{feff}tab = 2")),
+            ("# mine\rrulers = 1\r", Some("# mine\r")),
+            ("rulers = [\n80]\n", None),
+            ("rulers = 1\nrulers = 2\n", None),
+        ] {
+            assert_eq!(without_key(old, "rulers").as_deref(), new, "{old:?}");
+        }
+    }
 
     #[test]
     fn a_value_is_written_without_touching_the_rest() {

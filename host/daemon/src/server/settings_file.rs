@@ -40,7 +40,8 @@ pub(super) async fn create(path: PathBuf) -> Response {
 }
 
 impl Writer {
-    /// Changes one line of a file, and leaves its other lines and comments as they are.
+    /// Changes one line of a file, and leaves its other lines and comments as they are. An empty
+    /// value removes the line.
     pub(super) fn keep(
         &mut self,
         file: File,
@@ -80,8 +81,16 @@ fn write(file: &File, key: &str, value: &str) -> Result<(), String> {
     };
 
     let old = project::read_config(&path).map_err(|error| error.to_string())?;
-    let new = settings_file::with_value(&old.unwrap_or_default(), key, value)
-        .ok_or("it is not on a line of its own; edit the file instead")?;
+    let old = old.unwrap_or_default();
+    let new = match value {
+        "" => settings_file::without_key(&old, key),
+        _ => settings_file::with_value(&old, key, value),
+    };
+    let new = new.ok_or("it is not on a line of its own; edit the file instead")?;
+    if new == old {
+        return Ok(());
+    }
+
     let written = disk::write(&path, [new.into_bytes()].into_iter());
     written.map(drop).map_err(|error| match error {
         // Its usual advice, to save under another name, would save the user's file.
@@ -127,6 +136,17 @@ mod tests {
 
     use super::*;
     use crate::storage::disk::testing::TempDir;
+
+    #[test]
+    fn an_empty_value_takes_back_an_earlier_one() {
+        let directory = TempDir::new();
+        let path = directory.write("settings.toml", "tab = 4\n");
+
+        for value in ["88", ""] {
+            write(&File::OfUser(path.clone()), "rulers", value).unwrap();
+        }
+        assert_eq!(fs::read_to_string(path).unwrap(), "tab = 4\n");
+    }
 
     #[test]
     fn a_read_only_file_stays_as_it_is() {

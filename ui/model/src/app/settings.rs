@@ -8,7 +8,7 @@ use apex_replica::protocol::request::{DaemonRequest, Request};
 
 use super::intent::Intent;
 use crate::app::events::{Effect, Opening};
-use crate::app::failure::{Result, fail, miss};
+use crate::app::failure::{Result, fail};
 use crate::app::workspace::Workspace;
 
 const KEYS_TEMPLATE: &str = r#"# Your key bindings. Saving this file takes effect at once.
@@ -57,27 +57,36 @@ pub(crate) fn set(ws: &mut Workspace, key: &str, value: &str) -> Result {
 /// Like [`set`], for a choice that was made on the screen. It is also saved for the user.
 pub(crate) fn keep(ws: &mut Workspace, key: &str, value: &str) -> Result {
     set(ws, key, value)?;
-    if !value.is_empty() && can_save(ws, key) {
-        let confirmation = format!("{key} = {value} is saved in your settings");
-        save(ws, request(None, key, value), confirmation);
+    if !can_save(ws, key) {
+        return Ok(());
     }
+
+    let can_differ = settings::refusal_for_project(key, true).is_none();
+    let confirmation = if value.is_empty() {
+        format!("{key} is removed from your settings, and has its default again")
+    } else if can_differ {
+        format!("{key} = {value} is saved for all projects; see also “Change a project setting”")
+    } else {
+        format!("{key} = {value} is saved in your settings")
+    };
+    save(ws, request(None, key, value), confirmation);
     Ok(())
 }
 
 /// Saves a choice in the file of the project with a root. It applies once the daemon has read that.
 pub(crate) fn keep_for_project(ws: &mut Workspace, root: &str, key: &str, value: &str) -> Result {
-    if value.is_empty() {
-        return miss(format!(
-            "nothing was changed; to unset {key}, edit {PROJECT_PATH}"
-        ));
-    }
-    if let Some(warning) = settings::value_warning(key, value) {
+    if !value.is_empty()
+        && let Some(warning) = settings::value_warning(key, value)
+    {
         return fail(warning);
     }
     ws.require_full_ui()?;
     ws.require_connection()?;
 
-    let confirmation = format!("{key} = {value} is saved in {PROJECT_PATH}");
+    let confirmation = match value {
+        "" => format!("{key} is removed from {PROJECT_PATH}"),
+        _ => format!("{key} = {value} is saved in {PROJECT_PATH}"),
+    };
     save(ws, request(Some(root), key, value), confirmation);
     Ok(())
 }

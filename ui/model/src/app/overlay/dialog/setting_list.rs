@@ -30,7 +30,7 @@ impl Listed {
     fn new(key: &str, label: &str, help: &str, answers: Answers, present: Option<&str>) -> Self {
         let advice = match answers {
             Answers::OneOf(_) => "",
-            _ => " (leave empty to follow settings.toml)",
+            _ => " (leave empty for the default)",
         };
         let prompt = ArgumentPrompt {
             title: format!("{label}{advice}"),

@@ -158,6 +158,19 @@ fn the_lists_of_settings_ask_for_a_value_and_have_those_of_tools() {
 }
 
 #[test]
+fn an_empty_answer_removes_a_saved_setting() {
+    for keys in [", ,", ", p"] {
+        let mut world = equipped(100);
+        home::set(&mut world.uis[0].app.ws, "/t", "/t");
+        world.set("rulers", "88");
+        world.keys(&format!("Ctrl-K {keys}"));
+        world.type_answer("rulers");
+        world.keys("Backspace Backspace Enter");
+        assert_eq!(world.saved_settings(), ["rulers="]);
+    }
+}
+
+#[test]
 fn the_list_of_settings_has_labels_in_columns_and_finds_format_on_save() {
     let mut world = equipped(100);
     world.set("rulers", "40 60 80 100 120");
@@ -222,11 +235,9 @@ fn trailing_whitespace_is_trimmed_whatever_ends_the_line() {
 
 #[test]
 fn a_setting_is_called_saved_only_once_the_daemon_has_written_it() {
+    let saved = "wrap = words is saved for all projects; see also “Change a project setting”";
     let full = ErrorMessage::new(ErrorCode::System, "the disk is full");
-    for (answer, status) in [
-        (Ok(Answer::Done), "wrap = words is saved in your settings"),
-        (Err(full), "the disk is full"),
-    ] {
+    for (answer, status) in [(Ok(Answer::Done), saved), (Err(full), "the disk is full")] {
         let mut world = equipped(100);
         world.keys("Ctrl-K , w");
         assert_eq!(world.status(0), "wrap = words in this session");
