@@ -34,15 +34,22 @@ pub const COMMANDS: &[(&str, &str)] = &[
     ("DebugStop", "end the program and close the debugger"),
     ("DebugTest", "debug the test at the cursor"),
     ("DebugWatch", "show an expression's value at each stop"),
+    ("DebugWith", "debug this file with arguments"),
     ("Pause", "interrupt the debugged program"),
     ("RunToCursor", "run the debugged program to this line"),
     ("StepIn", "debug: step into a call"),
     ("StepOut", "debug: run until the function returns"),
     ("StepOver", "debug: run to the next line"),
 ];
-pub const PROMPTS: [&str; 4] = ["BreakIf", "BreakLog", "DebugSet", "DebugWatch"];
+pub const PROMPTS: [&str; 5] = ["BreakIf", "BreakLog", "DebugSet", "DebugWatch", "DebugWith"];
 /// Each of these cancels an earlier one that still waits for the user.
-pub const EXCLUSIVE: [&str; 4] = ["Debug", "DebugTest", "DebugRestart", "DebugStop"];
+pub const EXCLUSIVE: [&str; 5] = [
+    "Debug",
+    "DebugTest",
+    "DebugWith",
+    "DebugRestart",
+    "DebugStop",
+];
 
 const NO_FILE: &str = "there is nothing to debug here; go to a source file first";
 
@@ -57,7 +64,7 @@ pub enum Finish {
 
 pub async fn run(debugger: &RefCell<Debugger>, call: &Call) -> Result<Finish> {
     match call.name() {
-        "Debug" | "DebugTest" | "DebugRestart" => start(debugger, call).await,
+        "Debug" | "DebugTest" | "DebugWith" | "DebugRestart" => start(debugger, call).await,
         "Continue" if starts_again(debugger, call) => start(debugger, call).await,
         "BreakIf" | "BreakLog" => edit_breakpoint(debugger, call).await,
         "DebugSet" => change_variable(debugger, call).await,
@@ -158,11 +165,12 @@ async fn start(debugger: &RefCell<Debugger>, call: &Call) -> Result<Finish> {
     await_trust(debugger, call, &root).await?;
 
     let last = last.and_then(|(last_root, target)| (last_root == root).then_some(target));
+    let earlier = debugger.borrow().arguments.clone();
     let target = match last {
         Some(last) if is_restart => last,
-        last => match launch::choose(call, &root).await? {
+        last => match launch::choose(call, &root, &earlier).await? {
             Some(chosen) if chosen.lacks_file() => match last {
-                Some(last) if call.arguments().is_empty() => last,
+                Some(last) if call.arguments().is_empty() && call.name() != "DebugWith" => last,
                 _ => return Err(Error::failed(NO_FILE)),
             },
             Some(chosen) => chosen,

@@ -7,7 +7,7 @@ use apex_sdk::{Call, Error, Event, Result, hovers, overlays, terminal};
 
 use crate::console::{Console, NOTE, PROBLEM};
 use crate::control::Control;
-use crate::launch::{self, Plan, Target};
+use crate::launch::{self, LastArguments, Plan, Target};
 use crate::messages;
 use crate::preferences::Preferences;
 use crate::run::{Run, Workspace};
@@ -22,6 +22,7 @@ pub struct Debugger {
     pub control: Control,
     /// The last target and its project.
     pub last: Option<(String, Target)>,
+    pub arguments: LastArguments,
     /// The variables and the stack open at the first stop, because they are empty before it.
     pub awaits_first_stop: bool,
     /// The last run, until its processes have exited. They may hold a port that the next one needs.
@@ -61,6 +62,7 @@ impl Debugger {
         overlays::provide_completions()?;
         hovers::provide()?;
         self.control.await_stop(call.clone());
+        self.arguments.remember(&target);
         self.next = Some(target.clone());
         self.last = Some((root, target));
         Ok(())

@@ -43,7 +43,7 @@ use runners::vscode::Settings;
 use serde_json::Value;
 
 pub use plan::{Plan, Transport};
-pub use target::{Target, choose, is_test_results};
+pub use target::{LastArguments, Target, choose, is_test_results};
 
 use adapters::{Adapter, Adapters, Prepare};
 use configuration::Configuration;
@@ -63,7 +63,10 @@ pub async fn plan(target: &Target, say: &dyn Fn(&str)) -> Result<Plan> {
     let (mut configuration, adapter) = match &chosen {
         Some(chosen) => testing::configuration(&workspace, &adapters, &variables, chosen).await?,
         None => {
-            let value = program_of(&workspace, &adapters, &target.subject, &variables).await?;
+            let mut value = program_of(&workspace, &adapters, &target.subject, &variables).await?;
+            if let Some(line) = target.subject.arguments() {
+                value["args"] = line.into();
+            }
             let (mut configuration, adapter) = Configuration::new(value, &adapters)?;
             apply(settings.as_mut(), adapter, &variables, &mut configuration);
             (configuration, adapter)
@@ -131,7 +134,8 @@ async fn tests_of(
 ) -> Result<Option<Chosen>> {
     let runners = testing::runners(workspace, &target.tests_tool);
     Ok(match &target.subject {
-        Subject::File => automatic::tests_in(&runners.await?, &at.file),
+        Subject::File(_) if target.subject.arguments().is_some() => None,
+        Subject::File(_) => automatic::tests_in(&runners.await?, &at.file),
         Subject::Test(_) if automatic::is_c(&at.file) => None,
         Subject::Test(text) => Some(automatic::test_at(&runners.await?, at, text)?),
         Subject::Result(row) => {

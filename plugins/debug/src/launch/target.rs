@@ -1,9 +1,12 @@
 //! Decides what a command is to debug, and asks the user for what is missing.
 
 use std::cell::RefCell;
+use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use apex_sdk::{BufferInfo, Call, Error, Result, permissions, positions, services, session, tasks};
+use apex_sdk::{
+    BufferInfo, Call, Error, Result, ask, permissions, positions, services, session, tasks,
+};
 use runners::variables::Variables;
 use runners::{Row, lenient};
 use serde_json::{Value, json};
@@ -27,7 +30,8 @@ pub struct Target {
 
 #[derive(Clone)]
 pub enum Subject {
-    File,
+    /// The current file, with the program's arguments as the user has typed them.
+    File(String),
     /// The test at the cursor in this text. A restart finds the same test, even after edits.
     Test(String),
     /// A row of `+Tests`.
@@ -37,18 +41,59 @@ pub enum Subject {
     Configured(String, usize),
 }
 
+/// The arguments with which each file was last debugged.
+#[derive(Clone, Default)]
+pub struct LastArguments(BTreeMap<String, String>);
+
 impl Target {
     /// Returns whether it is the current file, but the command did not run in one.
     pub fn lacks_file(&self) -> bool {
-        matches!(self.subject, Subject::File) && self.variables.file.is_empty()
+        matches!(self.subject, Subject::File(_)) && self.variables.file.is_empty()
     }
 }
 
-/// Handles `Debug` and `DebugTest`. Returns none if the user cancels.
-pub async fn choose(call: &Call, root: &str) -> Result<Option<Target>> {
+impl Subject {
+    fn file(line: &str) -> Result<Self> {
+        if shlex::split(line).is_none() {
+            return Err(Error::failed("the arguments have an unclosed quote"));
+        }
+        Ok(Self::File(line.trim().into()))
+    }
+
+    pub fn arguments(&self) -> Option<&str> {
+        match self {
+            Self::File(line) if !line.is_empty() => Some(line),
+            _ => None,
+        }
+    }
+}
+
+impl LastArguments {
+    pub fn remember(&mut self, target: &Target) {
+        if let Subject::File(line) = &target.subject {
+            self.0.insert(target.variables.file.clone(), line.clone());
+        }
+    }
+
+    fn of(&self, file: &str) -> &str {
+        self.0.get(file).map_or("", String::as_str)
+    }
+}
+
+/// Handles `Debug`, `DebugWith` and `DebugTest`. Returns none if the user cancels.
+pub async fn choose(call: &Call, root: &str, earlier: &LastArguments) -> Result<Option<Target>> {
     let mut variables = Variables::at(call, root).await?;
+    let last_line = earlier.of(&variables.file);
     let body = call.current_body().ok().filter(BufferInfo::is_file);
-    let mut parts = call.arguments().split("--connect ");
+    let given = given_arguments(call, &variables);
+
+    // A program's own arguments may have a `--connect`, which is no consent.
+    let options = if given.is_some() {
+        ""
+    } else {
+        call.arguments()
+    };
+    let mut parts = options.split("--connect ");
     let arguments = parts.next().unwrap_or_default().trim();
     let consent = Consent {
         allowed: Rc::new(RefCell::new(parts.map(|it| it.trim().into()).collect())),
@@ -63,10 +108,16 @@ pub async fn choose(call: &Call, root: &str) -> Result<Option<Target>> {
         _ if call.name() == "DebugTest" => Some(Subject::Test(
             body.map_or(Ok(String::new()), |it| it.text())?,
         )),
+        _ if let Some(line) = given => Some(Subject::file(line)?),
+        _ if call.name() == "DebugWith" => {
+            let title = format!("Arguments for {}", path::name(&variables.file));
+            let line = ask::text(call, &title, last_line).await?;
+            line.as_deref().map(Subject::file).transpose()?
+        }
         _ if pid.is_some() => pid.map(Subject::Process),
-        "file" => Some(Subject::File),
+        "file" => Some(Subject::File(String::new())),
         "attach" => inputs::process(call, root).await?.map(Subject::Process),
-        name => configured(call, name, &mut variables).await?,
+        name => configured(call, name, last_line, &mut variables).await?,
     };
     Ok(subject.map(|subject| Target {
         subject,
@@ -74,6 +125,28 @@ pub async fn choose(call: &Call, root: &str) -> Result<Option<Target>> {
         consent,
         tests_tool: tests_tool(call).unwrap_or_else(|| "test".into()),
     }))
+}
+
+/// Returns the arguments for the program that are part of the command.
+fn given_arguments<'a>(call: &'a Call, variables: &Variables) -> Option<&'a str> {
+    let text = call.arguments();
+    if call.name() == "DebugWith" {
+        return (!text.is_empty()).then_some(text);
+    }
+    let line = text.strip_prefix("file ")?;
+
+    // A configuration may have a name such as "file server".
+    let name = text.split(" --connect ").next()?;
+    let is_configuration = LaunchFile::load(&launch_folder(variables))
+        .is_ok_and(|file| file.entries().any(|entry| entry.known.name() == name));
+    (!is_configuration).then_some(line)
+}
+
+/// Returns the folder of the nearest `launch.json`, or else the project's.
+fn launch_folder(variables: &Variables) -> String {
+    let directory = path::parent(&variables.file);
+    let nearest = path::having(".vscode/launch.json", &directory, &variables.folder).next();
+    nearest.unwrap_or_else(|| variables.folder.clone())
 }
 
 fn tests_tool(call: &Call) -> Option<String> {
@@ -104,21 +177,30 @@ async fn row(call: &Call) -> Result<Row> {
     serde_json::from_str(&answer).map_err(|why| Error::failed(format!("{ROW_SERVICE}: {why}")))
 }
 
-async fn configured(call: &Call, name: &str, variables: &mut Variables) -> Result<Option<Subject>> {
-    let root = variables.folder.clone();
-    let nearest = path::having(".vscode/launch.json", &path::parent(&variables.file), &root).next();
-    let folder = nearest.unwrap_or(root);
+/// `last_line` has the arguments with which the current file was last debugged.
+async fn configured(
+    call: &Call,
+    name: &str,
+    last_line: &str,
+    variables: &mut Variables,
+) -> Result<Option<Subject>> {
+    let folder = launch_folder(variables);
     let file = LaunchFile::load(&folder)?;
     let adapters = Adapters::load()?;
     let mut rows = offers(&file, name, &adapters)?;
-    let subject = if rows.len() > 1 {
-        if !variables.file.is_empty() {
-            rows.push(("The current file".into(), String::new(), Subject::File));
-        }
-        inputs::pick(call, "Configuration to debug", rows).await?
-    } else {
-        Some(rows.pop().map_or(Subject::File, |(_, _, subject)| subject))
+
+    let own = Subject::File(last_line.into());
+    let own = ("The current file".into(), last_line.into(), own);
+    if name.is_empty() && !last_line.is_empty() {
+        rows.insert(0, own);
+    } else if rows.is_empty() || rows.len() > 1 && !variables.file.is_empty() {
+        rows.push(own);
+    }
+    let subject = match rows.len() {
+        1 => rows.pop().map(|(_, _, subject)| subject),
+        _ => inputs::pick(call, "Configuration to debug", rows).await?,
     };
+
     let Some(Subject::Configured(name, index)) = &subject else {
         return Ok(subject);
     };
@@ -157,7 +239,8 @@ pub fn offers(
         let names = file.entries().map(|entry| &entry.known.name.json);
         let names = String::from_iter(names.map(|name| format!("{name}, ")));
         return Err(Error::failed(format!(
-            "there is no configuration {name:?}; Debug takes {names}`file` or `attach [PID]`"
+            "there is no configuration {name:?} in launch.json; Debug takes {names}\
+             `file [ARGUMENTS]` or `attach [PID]`"
         )));
     }
     Ok(rows)

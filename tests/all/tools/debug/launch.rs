@@ -1,6 +1,6 @@
 //! Choosing what to debug.
 
-use super::{BREAK, DEBUG, DEBUG_TEST, Project, RESTART};
+use super::{BREAK, DEBUG, DEBUG_TEST, Project, RESTART, STOP};
 
 const LAUNCH: &str = r#"{
   // The first needs an adapter that apex lacks.
@@ -41,6 +41,28 @@ fn a_configuration_is_picked_built_and_run_as_it_is() {
     project.read("+Variables", "you $x12");
     project.read("+Debug", "\"postDebugTask\" is not supported");
     assert_eq!(project.read("a.py", ""), text);
+}
+
+#[test]
+fn a_file_gets_its_arguments_as_text_and_keeps_them() {
+    let mut project = Project::python("import sys\nseen = '+'.join(sys.argv[1:])\nend = 1\n");
+    assert!(project.run("Debug --loud").contains("`file [ARGUMENTS]`"));
+    assert!(project.run("Debug file 'a").contains("unclosed quote"));
+
+    project.keys_at(3, &[BREAK]);
+    project
+        .editor
+        .command("Debug file 'a b' ${file} --connect *");
+    project.read("+Variables", "a b+${file}+--connect+*");
+
+    project.keys(&[STOP]);
+    project.editor.ui.wait_gone("Variables");
+    project.keys(&[DEBUG]);
+    project.read("+Variables", "a b+${file}+--connect+*");
+
+    project.editor.command("DebugWith");
+    project.see("Arguments for a.py");
+    project.see("'a b' ${file}");
 }
 
 #[test]
