@@ -255,6 +255,11 @@ impl Visit<'_> {
             ("discard", _) => request.act_on_row(Action::Discard).await,
             ("click", Ok(row)) if row.has_diff() => request.compare(&row, Focus::Take(0)).await,
             ("row" | "click", Err(_)) => Ok(()),
+            ("click", Ok(row)) if row.path.is_some() => {
+                // A click leaves the keyboard in the panel, whose comparison would cover the file.
+                self.view.close()?;
+                request.open_row().await
+            }
             ("GitOpen" | "click", _) => request.open_row().await,
             ("Diff", row) => request.compare(&row?, Focus::Take(0)).await,
             ("row", Ok(row)) => request.compare(&row, Focus::Keep).await,

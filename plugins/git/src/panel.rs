@@ -214,6 +214,10 @@ impl View {
         Kind::Status.name(&self.repository.root)
     }
 
+    fn repository_name(&self) -> &str {
+        self.repository.root.rsplit('/').next().unwrap_or_default()
+    }
+
     fn receive(
         &mut self,
         Update {
@@ -262,7 +266,7 @@ impl View {
     fn rows(&self) -> Vec<TableRow> {
         match &self.status {
             Some(Ok(status)) => {
-                let mut rows = rows(status, &self.collapsed);
+                let mut rows = rows(self.repository_name(), status, &self.collapsed);
                 if let Some(problem) = &self.problem {
                     rows.push(Row::new("polling", 0).text(POLLING, "warning").into());
                     rows.push(Row::new("problem", 0).text(problem, "ui.virtual").into());
@@ -291,11 +295,14 @@ fn successor(status: &Status, moved: &Selection) -> Option<Selection> {
     moved.successor(status).map(Selection::item)
 }
 
-fn rows(status: &Status, collapsed: &BTreeSet<Section>) -> Vec<TableRow> {
+/// The repository is named, because the file beside the panel may belong to another.
+fn rows(repository: &str, status: &Status, collapsed: &BTreeSet<Section>) -> Vec<TableRow> {
     let line = |id: &str, depth, text: &str, style| Row::new(id, depth).text(text, style).into();
     let note = |id: &str, depth, text: &str| line(id, depth, text, "ui.virtual");
 
-    let mut rows: Vec<TableRow> = vec![line("branch", 0, &status.branch, "keyword")];
+    let branch = Row::new("branch", 0).text(&status.branch, "keyword");
+    let branch = branch.text(format!(" in {repository}"), "ui.virtual");
+    let mut rows: Vec<TableRow> = vec![branch.into()];
     if let Some(operation) = &status.operation {
         let title = format!("{} in progress", operation.title());
         rows.push(line("operation", 0, &title, "warning"));
@@ -333,7 +340,7 @@ fn rows(status: &Status, collapsed: &BTreeSet<Section>) -> Vec<TableRow> {
         }
     }
     if status.items.is_empty() {
-        rows.push(note("clean", 0, "No changes"));
+        rows.push(note("clean", 0, &format!("No changes in {repository}")));
     }
     rows
 }
@@ -376,7 +383,7 @@ mod tests {
     fn only_the_rows_of_sections_and_shown_files_select_anything() {
         let files = (0..1002).map(|index| format!("? d/a:\n{index}\0"));
         let status = Status::parse(String::from_iter(files).as_bytes());
-        let rows = rows(&status, &BTreeSet::new());
+        let rows = rows("shop", &status, &BTreeSet::new());
         assert_eq!(
             BTreeSet::from_iter(rows.iter().map(|it| &it.row.id)).len(),
             rows.len()

@@ -44,7 +44,7 @@ impl Shown {
     pub async fn load(at: Repository, subject: Subject) -> Self {
         let mut loaded = None;
         let sides = match &subject {
-            Subject::Row(None) => Ok(Sides::note("No changes")),
+            Subject::Row(None) => Ok(plain("No changes")),
             Subject::Row(Some(item)) => {
                 let mut sides = Sides::of_item(&at, item).await;
                 if let Ok(stored) = &mut sides
@@ -55,12 +55,7 @@ impl Shown {
                 }
                 sides
             }
-            Subject::Note(text) => {
-                // A text that both sides have is drawn plainly, and not as added lines.
-                let mut sides = Sides::note(text);
-                sides.before.clone_from(&sides.after);
-                Ok(sides)
-            }
+            Subject::Note(text) => Ok(plain(text)),
             Subject::Buffer(id, _) => {
                 let baseline = index::fetch(*id, None).await;
                 baseline.and_then(|it| Sides::of_buffer(*id, &it))
@@ -206,7 +201,7 @@ impl Subject {
             Form::Note | Form::Utf8 | Form::Latin1 => "on disk",
         };
         match self {
-            Self::Row(None) => ["", "message"].map(String::from),
+            Self::Row(None) => ["status", "status"].map(String::from),
             Self::Note(_) => ["message", "message"].map(String::from),
             Self::Buffer(..) => ["staged", file].map(String::from),
             Self::Reviewed { change, labels, .. } => with_modes(labels.clone(), change),
@@ -220,6 +215,13 @@ impl Subject {
             }
         }
     }
+}
+
+/// A text that both sides have is drawn plainly, and not as added lines.
+fn plain(text: &str) -> Sides {
+    let mut sides = Sides::note(text);
+    sides.before.clone_from(&sides.after);
+    sides
 }
 
 /// Puts a file's buffer in the place of its text on disk, if their lines are the same.

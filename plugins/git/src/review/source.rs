@@ -204,16 +204,36 @@ impl Commit {
 
 /// Asks what to review. Returns a range for [`Source::parse`].
 pub async fn choose(call: &Call, at: &Repository) -> Result<Option<String>> {
+    let is_clean = at.status().await?.items.is_empty();
     let branches = at.git(BRANCHES).text().await?;
-    let others = branches.lines().filter_map(|it| it.strip_prefix(' '));
-    let mut ranges = vec![
-        ("Uncommitted changes".to_owned(), "HEAD".to_owned()),
-        ("Any revision or range".to_owned(), String::new()),
-    ];
-    for branch in others {
-        ranges.push((format!("My work since {branch}"), format!("{branch}...")));
-        ranges.push((format!("Branch {branch}"), format!("HEAD...{branch}")));
+    // These fail before the first commit.
+    let ahead = at.git(BRANCHES).arguments(&["--contains=HEAD"]);
+    let ahead = ahead.text().await.unwrap_or_default();
+    let behind = at.git(BRANCHES).arguments(&["--merged=HEAD"]);
+    let behind = behind.text().await.unwrap_or_default();
+    let [ahead, behind] = [&ahead, &behind].map(|listed| BTreeSet::from_iter(others(listed)));
+
+    let mut ranges = Vec::new();
+    let mut empty = Vec::new();
+    let mut add = |label: String, range: String, is_empty: bool| match is_empty {
+        true => empty.push((format!("{label} (no changes)"), range)),
+        false => ranges.push((label, range)),
+    };
+    add("Uncommitted changes".into(), "HEAD".into(), is_clean);
+    for branch in others(&branches) {
+        let label = format!("This branch against {branch}");
+        add(
+            label,
+            format!("{branch}..."),
+            is_clean && ahead.contains(branch),
+        );
+        let label = format!("Branch {branch}");
+        add(label, format!("HEAD...{branch}"), behind.contains(branch));
     }
+    let any = ("Any revision or range".into(), String::new());
+    ranges.insert(ranges.len().min(1), any);
+    ranges.extend(empty);
+
     let items = Vec::from_iter(ranges.iter().map(|(label, range)| ask::item(label, range)));
     match ask::pick(call, "Review", &items)
         .await?
@@ -224,6 +244,11 @@ pub async fn choose(call: &Call, at: &Repository) -> Result<Option<String>> {
         }
         picked => Ok(picked.map(|(_, range)| range.clone())),
     }
+}
+
+/// Returns the branches that [`BRANCHES`] has listed, except the current one.
+fn others(listed: &str) -> impl Iterator<Item = &str> {
+    listed.lines().filter_map(|line| line.strip_prefix(' '))
 }
 
 async fn changes(at: &Repository, revisions: &[&str]) -> Result<Vec<Change>> {

@@ -35,9 +35,9 @@ pub async fn apply(ctx: Context<'_>, number: &str) -> Outcome {
 /// As in git, a stash that conflicts is kept.
 pub async fn pop(ctx: Context<'_>, number: &str) -> Outcome {
     let stash = choose(ctx, number, "Apply and drop").await?;
-    let summary = restore(ctx, &stash).await?;
+    restore(ctx, &stash).await?;
     remove(ctx, &stash).await?;
-    Ok(summary)
+    Ok(format!("applied and dropped the stash {}", stash.subject))
 }
 
 pub async fn discard(ctx: Context<'_>, number: &str) -> Outcome {
@@ -54,7 +54,7 @@ async fn restore(ctx: Context<'_>, stash: &Stash) -> Outcome {
     let git = ctx.at.git("stash apply").arguments(&[&stash.hash]);
     let risk = risk::of_commits(ctx.at, &[&stash.hash]).await?;
     work_tree::change(ctx, "applying the stash", risk, git).await?;
-    Ok(format!("applied {}", stash.subject))
+    Ok(format!("applied and kept the stash {}", stash.subject))
 }
 
 /// Looks the stash up again, because its number changes with every new one.

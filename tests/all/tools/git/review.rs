@@ -37,7 +37,7 @@ fn a_script_lists_the_files_of_any_range() {
 fn a_branch_is_reviewed_and_edited_and_its_marks_last_until_a_file_changes() {
     let mut editor = start(&[BRANCH]);
     menu(&mut editor, "v");
-    answer(&mut editor, "My work since main", "My work\r");
+    answer(&mut editor, "This branch against main", "against\r");
     answer(&mut editor, "0 of 2 seen", "m");
     answer(&mut editor, "beta", "m");
     editor.ui.wait_for("2 of 2 seen");
@@ -51,6 +51,18 @@ fn a_branch_is_reviewed_and_edited_and_its_marks_last_until_a_file_changes() {
     menu(&mut editor, "h");
     answer(&mut editor, "Commit message", &format!("{KEYS}qq"));
     editor.ui.wait_for("work tree since main");
+}
+
+#[test]
+fn an_empty_review_is_not_the_first_choice_and_is_not_drawn_as_a_change() {
+    let mut editor = start(&["git switch -c topic; echo beta >b; git add b; git commit -m b"]);
+    menu(&mut editor, "v");
+    answer(&mut editor, "Uncommitted changes (no changes)", "\r");
+    editor.ui.wait_for("work tree since main");
+
+    editor.command("Git review HEAD");
+    editor.ui.wait_for("No changes");
+    editor.ui.wait_gone("+ message");
 }
 
 #[test]

@@ -3,6 +3,8 @@
 use apex_tests::harness::pty::Button;
 use apex_tests::harness::{Editor, Home};
 
+use super::workflow::start;
+
 const SHIFT_DOWN: &str = "\x1b[1;2B";
 
 /// Shows the status of three changed files and a new one.
@@ -35,6 +37,23 @@ fn a_click_shows_the_diff_which_closes_with_the_panel() {
     editor.ui.wait_gone("old b");
     editor.ui.wait_for("START");
     assert!(!editor.home.ok(&["window", "ls"]).contains("+Diff"));
+}
+
+#[test]
+fn a_click_on_a_conflict_shows_its_file_in_place_of_another_comparison() {
+    let mut editor = start(&[
+        "echo one | tee b >c; git add .; git commit -m one; git branch topic
+        echo two | tee b >c; git commit -am two; git switch topic
+        echo three | tee b >c; git commit -am three; git merge main || :",
+    ]);
+    editor.command("Status");
+    editor.ui.wait_for("theirs: b");
+    let name = editor.home.files().file_name().unwrap().to_owned();
+    editor.ui.wait_for(&format!("topic in {}", name.display()));
+
+    let row = editor.ui.wait_for("! c");
+    editor.ui.click(Button::B1, row);
+    editor.ui.wait_for("[Keep ours]");
 }
 
 #[test]

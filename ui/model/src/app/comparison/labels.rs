@@ -38,6 +38,15 @@ pub(crate) fn area(ws: &Workspace) -> Option<Rect> {
 }
 
 fn paint_labels(ws: &Workspace, sides: Sides<'_>, grid: &mut Grid, mut area: Rect) {
+    // A tool shows a plain text, such as a commit's message, as two sides that are the same.
+    let labels = &sides.open.record.description.labels;
+    let is_unchanged = !sides.open.is_loading && sides.differences.changes.is_empty();
+    if is_unchanged && labels[BEFORE] == labels[AFTER] {
+        let label = format!(" {} ", ws.relative(&labels[AFTER]));
+        grid.words(area, &label, Role::plain(Surface::Tag));
+        return;
+    }
+
     let summary = format!(" {} ", summary(sides));
     let half = area.width / 2;
     let room = area.width.saturating_sub(width(&summary));
