@@ -13,13 +13,15 @@ use crate::folders::{Folder, Folders};
 use crate::listing::{check_complete, finish_picker};
 use crate::pattern::{self, Pattern};
 use crate::results::{Results, label};
-use crate::symbols::{name_column, partial_definition};
+use crate::symbols::{name_column, partial_definition, remoteness};
 use crate::windows::Windows;
 
 /// Each fits below a list of 80 columns.
 const PANEL_HINT: &str = "filter with in:src not:*.md; Alt-? (question mark) keeps this in a panel";
 const LAST_HINT: &str = "filter with in:src not:*.md; Alt-? (question mark) has the last search";
 const SYMBOLS: &str = "GrepSymbols";
+/// The most items that a picker takes at once.
+const BATCH_COUNT_MAX: usize = 4096;
 
 enum Target {
     Picker { id: u64, generation: u64 },
@@ -35,8 +37,8 @@ struct Search {
     completeness: Result,
     /// The pattern as it was typed, without its filters.
     text: String,
-    /// Whether the pattern is for a keyword and a name.
-    is_for_definitions: bool,
+    /// The name that the user has typed, if the pattern is for a keyword and a name.
+    symbol: Option<String>,
     filters: Filters,
     query: Query,
     target: Target,
@@ -178,6 +180,7 @@ impl Searches {
             Target::Script(call) | Target::Window(call) => Some(call),
         };
         let is_for_definitions = call.is_some_and(|call| call.name() == SYMBOLS);
+        let symbol = is_for_definitions.then(|| text.to_owned());
         let text = if is_for_definitions && !text.is_empty() {
             partial_definition(text)
         } else {
@@ -190,7 +193,7 @@ impl Searches {
             completeness: Ok(()),
             query: pattern::query(&text, true, &filters),
             text,
-            is_for_definitions,
+            symbol,
             filters,
             target,
             matches: Vec::new(),
@@ -295,17 +298,28 @@ impl Search {
             .for_each(|found| folder.qualify(&mut found.path));
 
         self.has_match |= !matches.is_empty();
-        let Target::Picker { id, generation } = self.target else {
-            self.matches.extend(matches);
-            return Ok(());
-        };
+        match self.target {
+            // Definitions are listed at the end, because the best one may be found last.
+            Target::Picker { id, generation } if self.symbol.is_none() => {
+                self.list(id, generation, matches)
+            }
+            _ => {
+                self.matches.extend(matches);
+                Ok(())
+            }
+        }
+    }
+
+    fn list(&self, picker: u64, generation: u64, matches: Vec<LineMatch>) -> Result {
         let items = Vec::from_iter(matches.into_iter().map(|found| self.item(found)));
-        overlays::add_items(id, generation, &items, false)
+        items
+            .chunks(BATCH_COUNT_MAX)
+            .try_for_each(|batch| overlays::add_items(picker, generation, batch, false))
     }
 
     fn item(&self, found: LineMatch) -> Item {
         // Commands such as `Callers` need the cursor on the name.
-        let column = if self.is_for_definitions {
+        let column = if self.symbol.is_some() {
             name_column(&found.text, found.at.q0)
         } else {
             found.at.q0
@@ -328,7 +342,12 @@ impl Search {
         matches.sort_by(|a, b| a.path.cmp(&b.path));
         let omission = completeness.clone().err().map(|error| error.message);
         match &self.target {
-            Target::Picker { id, .. } => {
+            Target::Picker { id, generation } => {
+                if let Some(typed) = &self.symbol {
+                    matches.sort_by_cached_key(|found| remoteness(found, typed));
+                    self.list(*id, *generation, matches)?;
+                }
+
                 // The user may have added a folder's name to the pattern.
                 let has_status = self.notice.is_some() || self.filters.describe().is_some();
                 if !has_status {

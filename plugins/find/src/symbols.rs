@@ -37,6 +37,16 @@ pub fn name_column(line: &str, start: u64) -> u64 {
     start + lead.chars().count() as u64
 }
 
+/// Orders the matches of a [`partial_definition`]: the name itself, then the names that start with
+/// it, and then the rest. Shorter names come first, and among those the one with the typed case.
+pub fn remoteness(found: &LineMatch, typed: &str) -> (bool, usize, bool) {
+    let column = name_column(&found.text, found.at.q0);
+    let name = word_at(&found.text, column as usize).unwrap_or_default();
+
+    let is_prefix = name.to_lowercase().starts_with(&typed.to_lowercase());
+    (!is_prefix, name.len(), name != typed)
+}
+
 fn definition(name: &str) -> String {
     format!(r"{KEYWORD}{name}\b|{GLOBAL}{name}\s*(?::[^=]+)?=[^=]|^#\s*define\s+{name}\b")
 }

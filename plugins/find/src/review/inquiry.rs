@@ -150,10 +150,12 @@ pub fn selected_query(call: &Call) -> Option<String> {
 
 fn replacement_title(form: &Form) -> String {
     let scope = form.filters.describe().map(|words| format!(" ({words})"));
-    let kind = if form.is_regex() { "regex" } else { "text" };
 
     let (text, scope) = (&form.text, scope.unwrap_or_default());
-    format!("Replace the {kind} {text}{scope} with")
+    match form.is_regex() {
+        true => format!("Replace the regex {text}{scope} with ($1 is its first group)"),
+        false => format!("Replace the text {text}{scope} with"),
+    }
 }
 
 /// Reads the lines that the search has cut short. Drops those that it cannot, and says so.

@@ -202,8 +202,9 @@ fn a_definition_is_found_by_its_keyword() {
     editor.command("GrepSymbols");
     editor.ui.keys("Shop");
     editor.ui.wait_for("2/2");
-    editor.ui.wait_for("a.py:2: class BigShop");
-    editor.ui.wait_for("b.go:1: func");
+    let (_, partial_row) = editor.ui.wait_for("a.py:2: class BigShop");
+    let (_, exact_row) = editor.ui.wait_for("b.go:1: func");
+    assert!(exact_row < partial_row);
 
     editor.ui.keys(" in:*.py\r!");
     editor.ui.wait_for("class !BigShop");
