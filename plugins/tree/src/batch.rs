@@ -3,12 +3,11 @@
 //! All that can be foreseen is checked first. After another failure it stops, and says how far it
 //! has come.
 
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::BTreeSet;
 
-use apex_sdk::{Call, Error, Response, Result, directories, files};
+use apex_sdk::{Call, Error, Result, directories, files, tasks};
 
-use crate::paths;
-use crate::renaming::Renaming;
+use crate::{paths, renaming};
 
 const NOTHING: u32 = 0;
 
@@ -26,65 +25,30 @@ pub enum Transfer {
     Copy,
 }
 
-pub struct Batch {
-    waiting: VecDeque<Step>,
-    /// The step that is under way, and its progress if it is a move.
-    running: Option<(Step, Option<Renaming>)>,
-    printed: BTreeSet<String>,
-    pub done: Vec<Step>,
+/// Takes the steps, and leaves in the list only those that have succeeded.
+pub async fn run(call: &Call, steps: &mut Vec<Step>) -> Result {
+    let total = steps.len();
+    let mut printed = BTreeSet::new();
+
+    for done in 0..total {
+        if let Err(mut error) = take(call, &steps[done], &mut printed).await {
+            steps.truncate(done);
+            if done > 0 {
+                error.message = format!("stopped after {done} of {total}: {}", error.message);
+            }
+            return Err(error);
+        }
+    }
+    Ok(())
 }
 
-impl Batch {
-    pub fn new(steps: Vec<Step>) -> Self {
-        Self {
-            waiting: steps.into(),
-            running: None,
-            printed: BTreeSet::new(),
-            done: Vec::new(),
-        }
-    }
-
-    /// Starts the next step and returns its request, or returns `None` at the end.
-    pub fn start_next(&mut self) -> Result<Option<u64>> {
-        let Some(step) = self.waiting.pop_front() else {
-            return Ok(None);
-        };
-
-        let (renaming, request) = match &step {
-            Step::Move { from, to } => {
-                let (renaming, request) = Renaming::start(from.clone(), to.clone())?;
-                (Some(renaming), request)
-            }
-            Step::Copy { from, to } => (None, directories::copy(from, to)?),
-            Step::Trash(path) => (None, directories::trash(path)?),
-        };
-        self.running = Some((step, renaming));
-        Ok(Some(request))
-    }
-
-    /// Takes the result of the last request, and returns the next request, if there is one.
-    pub fn advance(&mut self, call: &Call, result: Result<Response>) -> Result<Option<u64>> {
-        let next = match &mut self.running {
-            Some((_, Some(renaming))) => renaming.advance(call, result, &mut self.printed)?,
-            _ => result.map(|_| None)?,
-        };
-        if next.is_some() {
-            return Ok(next);
-        }
-
-        self.done.extend(self.running.take().map(|(step, _)| step));
-        self.start_next()
-    }
-
-    /// Adds to an error how much was done before it.
-    pub fn explain(&self, mut error: Error) -> Error {
-        if !self.done.is_empty() {
-            let total = self.done.len() + 1 + self.waiting.len();
-            let done = self.done.len();
-            error.message = format!("stopped after {done} of {total}: {}", error.message);
-        }
-        error
-    }
+async fn take(call: &Call, step: &Step, printed: &mut BTreeSet<String>) -> Result {
+    let request = match step {
+        Step::Move { from, to } => return renaming::rename(call, from, to, printed).await,
+        Step::Copy { from, to } => directories::copy(from, to)?,
+        Step::Trash(path) => directories::trash(path)?,
+    };
+    tasks::finished(request).await.map(drop)
 }
 
 /// Leaves out the paths that go along with a directory among them.

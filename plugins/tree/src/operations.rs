@@ -1,15 +1,17 @@
 //! Creates, renames, moves, copies and deletes files: first a question, then the requests.
 
 use std::collections::BTreeMap;
+use std::rc::Rc;
 
 use apex_sdk::proposals::{self, Change};
 use apex_sdk::questions::{self, Question};
+use apex_sdk::tasks::Task;
 use apex_sdk::{
     BufferInfo, Call, Error, ErrorKind, Event, OverlayEvent, Progress, RequestEvent, Result, desk,
     directories, files, overlays, session,
 };
 
-use crate::batch::{self, Batch, Step, Transfer};
+use crate::batch::{self, Step, Transfer};
 use crate::paths;
 
 const DIRECTORY: u32 = 2;
@@ -59,7 +61,7 @@ pub struct Operations {
     asked: BTreeMap<u64, (Call, Asked)>,
     /// By request.
     creations: BTreeMap<u64, (Call, Outcome)>,
-    batches: BTreeMap<u64, (Call, Batch)>,
+    batches: Vec<Task<Ended>>,
 }
 
 impl Operations {
@@ -193,32 +195,33 @@ impl Operations {
     /// Takes any event, and returns the command that it ends, if any.
     pub fn handle(&mut self, event: &Event) -> Option<Ended> {
         match event {
-            Event::Overlay(id, event) => {
-                let (call, asked) = self.asked.remove(id)?;
+            Event::Overlay(id, event) if let Some((call, asked)) = self.asked.remove(id) => {
                 let progress = self.proceed(&call, asked, event);
                 let has_ended = !matches!(progress, Ok(Progress::Pending));
                 has_ended.then(|| Ended::unchanged(call, progress.map(drop)))
             }
-            Event::Request(id, RequestEvent::Finished(result)) => {
-                if let Some((call, outcome)) = self.creations.remove(id) {
-                    return Some(match result {
-                        Ok(_) => Ended::new(call, outcome, Ok(())),
-                        Err(error) => Ended::unchanged(call, Err(error.clone())),
-                    });
-                }
-
-                let (call, mut batch) = self.batches.remove(id)?;
-                let next = batch.advance(&call, result.clone());
-                if let Ok(Some(request)) = next {
-                    self.batches.insert(request, (call, batch));
-                    return None;
-                }
-                close_saved_windows(&batch.done);
-                let result = next.map(drop).map_err(|error| batch.explain(error));
-                Some(Ended::new(call, Outcome::Changed(batch.done), result))
+            Event::Request(id, RequestEvent::Finished(result))
+                if let Some((call, outcome)) = self.creations.remove(id) =>
+            {
+                Some(match result {
+                    Ok(_) => Ended::new(call, outcome, Ok(())),
+                    Err(error) => Ended::unchanged(call, Err(error.clone())),
+                })
             }
-            _ => None,
+            _ => self.advance_batches(event),
         }
+    }
+
+    fn advance_batches(&mut self, event: &Event) -> Option<Ended> {
+        self.batches.retain(Task::is_running);
+        if self.batches.is_empty() {
+            return None;
+        }
+
+        let event = Rc::new(event.clone());
+        self.batches
+            .iter_mut()
+            .find_map(|batch| batch.handle(&event))
     }
 
     fn wait(&mut self, overlay: u64, call: Call, asked: Asked) -> Progress {
@@ -284,12 +287,19 @@ impl Operations {
         Ok(Progress::Pending)
     }
 
-    fn run(&mut self, call: &Call, steps: Vec<Step>) -> Result<Progress> {
-        let mut batch = Batch::new(steps);
-        let Some(request) = batch.start_next()? else {
-            return Ok(Progress::Done);
+    fn run(&mut self, call: &Call, mut steps: Vec<Step>) -> Result<Progress> {
+        let call = call.clone();
+        let work = async move {
+            let result = batch::run(&call, &mut steps).await;
+            close_saved_windows(&steps);
+            Ended::new(call, Outcome::Changed(steps), result)
         };
-        self.batches.insert(request, (call.clone(), batch));
+
+        let mut task = Task::default();
+        if let Some(ended) = task.start(work) {
+            return ended.result.map(|()| Progress::Done);
+        }
+        self.batches.push(task);
         Ok(Progress::Pending)
     }
 }

@@ -1,99 +1,124 @@
 //! A rename in three steps: `lsp` prepares, the file moves, and `lsp` updates the imports.
 //!
-//! The file moves whatever becomes of the other two steps.
+//! If `lsp` is slow to prepare or fails to, the file stays where it is, unless the user chooses to
+//! do without the imports.
 
 use std::collections::BTreeSet;
+use std::future::poll_fn;
+use std::pin::pin;
+use std::task::Poll;
+use std::time::Duration;
 
 use apex_sdk::formats::quote;
-use apex_sdk::{Call, ErrorKind, Level, Response, Result, files, log, permissions, services};
+use apex_sdk::{
+    Call, Error, ErrorKind, Level, Response, Result, ask, files, log, permissions, services, tasks,
+};
+
+use crate::paths;
 
 const BEFORE: &str = "lsp.will-rename";
 const AFTER: &str = "lsp.did-rename";
 /// Longer than `lsp` waits for its servers.
-const DEADLINE_MS: u32 = 7000;
-
-pub struct Renaming {
-    from: String,
-    to: String,
-    step: Step,
-    warning: Option<String>,
-}
+const DEADLINE_MS: u32 = 60_000;
+/// The wait before the user is offered a way out. After 5 s, keys no longer wait for a command.
+const PATIENCE: Duration = Duration::from_secs(4);
+const RETRY_DELAY: Duration = Duration::from_millis(100);
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Step {
-    Preparing,
-    Moving { is_prepared: bool },
-    Updating,
+enum Imports {
+    /// `lsp` has their edits, and waits to hear of the move.
+    Prepared,
+    Skipped,
 }
 
-impl Renaming {
-    /// Returns the rename and its first request.
-    pub fn start(from: String, to: String) -> Result<(Self, u64)> {
-        let mut renaming = Self {
-            from,
-            to,
-            step: Step::Preparing,
-            warning: None,
-        };
-        let request = match renaming.call(BEFORE) {
-            Some(request) => request,
-            None => renaming.move_file(false)?,
-        };
-        Ok((renaming, request))
+/// `printed` has what the command has said about its other files, and need not repeat.
+pub async fn rename(call: &Call, from: &str, to: &str, printed: &mut BTreeSet<String>) -> Result {
+    let request = format!(r#"{{"from": {}, "to": {}}}"#, quote(from), quote(to));
+    let name = paths::split(from).1;
+    let unmoved = |error: Error| Error::failed(format!("{name} was not moved: {}", error.message));
+
+    let imports = match call.is_interactive() {
+        true => prepare_with_user(call, name, &request).await,
+        false => prepare(&request).await,
+    };
+    let imports = imports.map_err(unmoved)?;
+
+    tasks::finished(files::rename(from, to)?).await?;
+    if imports == Imports::Skipped {
+        return Ok(());
     }
 
-    /// Takes the result of the last request, and returns the next request, if there is one.
-    /// `printed` has what the command has said about its other files, and need not repeat.
-    pub fn advance(
-        &mut self,
-        call: &Call,
-        result: Result<Response>,
-        printed: &mut BTreeSet<String>,
-    ) -> Result<Option<u64>> {
-        match (self.step, result) {
-            (Step::Preparing, Ok(_)) => return self.move_file(true).map(Some),
-            (Step::Preparing, Err(error)) => {
-                if error.kind() != ErrorKind::NotGranted {
-                    self.warning = Some(format!("imports were not updated: {}", error.message));
-                }
-                return self.move_file(false).map(Some);
+    let updated =
+        async { tasks::finished(services::call(AFTER, None, &request, DEADLINE_MS)?).await };
+    match updated.await {
+        // The tree's hints hide the notice of `lsp`, so the command reports the edits.
+        Ok(Response { output, .. }) => {
+            if !output.is_empty() && printed.insert(output.clone()) {
+                call.print(&format!("{output}\n"))?;
             }
-            (Step::Moving { is_prepared }, result) => {
-                result?;
-                let request = is_prepared.then(|| self.call(AFTER)).flatten();
-                // The tree's hints hide the notice of `lsp`, so the command reports the edits.
-                if request.is_some() {
-                    self.step = Step::Updating;
-                    return Ok(request);
-                }
-            }
-            (Step::Updating, Ok(Response { output, .. })) => {
-                if !output.is_empty() && printed.insert(output.clone()) {
-                    call.print(&format!("{output}\n"))?;
-                }
-            }
-            // A warning from `lsp` is never hidden, and it says more.
-            (Step::Updating, Err(_)) if call.is_interactive() => {}
-            (Step::Updating, Err(error)) => self.warning = Some(error.message),
         }
-        match &self.warning {
-            Some(warning) if call.is_interactive() => call.print(&format!("{warning}\n"))?,
-            Some(warning) => log(Level::Warning, warning),
-            None => {}
+        // A warning from `lsp` is never hidden, and it says more.
+        Err(_) if call.is_interactive() => {}
+        Err(error) => log(Level::Warning, &error.message),
+    }
+    Ok(())
+}
+
+/// Waits for as long as the servers are at work, or until the user decides otherwise.
+async fn prepare_with_user(call: &Call, name: &str, request: &str) -> Result<Imports> {
+    let servers = async {
+        loop {
+            match prepare(request).await {
+                Err(error) if error.retry => tasks::sleep(RETRY_DELAY).await,
+                result => return result.map(Some),
+            }
         }
-        Ok(None)
+    };
+    let user = async {
+        tasks::sleep(PATIENCE).await;
+        let title = format!("Waiting for the language server to find the imports of {name}");
+        let detail = "The file moves when it answers. Until then, cancelling changes nothing.";
+        Ok(offer_to_skip(call, &title, detail).await)
+    };
+
+    let choice = match first(servers, user).await {
+        Ok(choice) => choice,
+        Err(error) => {
+            let title = format!("The imports of {name} cannot be updated");
+            offer_to_skip(call, &title, &error.message).await
+        }
+    };
+    choice.ok_or_else(|| Error::failed("it was cancelled"))
+}
+
+async fn offer_to_skip(call: &Call, title: &str, detail: &str) -> Option<Imports> {
+    let choice = ask::offer(call, title, detail, &["Move without updating imports"]).await;
+    choice.ok()?.map(|_| Imports::Skipped)
+}
+
+async fn prepare(request: &str) -> Result<Imports> {
+    if !permissions::is_granted("service.call", BEFORE) {
+        return Ok(Imports::Skipped);
     }
 
-    fn move_file(&mut self, is_prepared: bool) -> Result<u64> {
-        self.step = Step::Moving { is_prepared };
-        files::rename(&self.from, &self.to)
+    // Without `lsp`, no server is running.
+    let Ok(asked) = services::call(BEFORE, None, request, DEADLINE_MS) else {
+        return Ok(Imports::Skipped);
+    };
+    match tasks::finished(asked).await {
+        Ok(_) => Ok(Imports::Prepared),
+        Err(error) if error.kind() == ErrorKind::NotGranted => Ok(Imports::Skipped),
+        Err(error) => Err(error),
     }
+}
 
-    /// Returns `None` if `lsp` is not running or may not be called.
-    fn call(&self, service: &str) -> Option<u64> {
-        let (from, to) = (quote(&self.from), quote(&self.to));
-        let request = format!(r#"{{"from": {from}, "to": {to}}}"#);
-        permissions::is_granted("service.call", service)
-            .then(|| services::call(service, None, &request, DEADLINE_MS).ok())?
-    }
+/// Returns the result of the task that ends first, and drops the other.
+async fn first<T>(one: impl Future<Output = T>, other: impl Future<Output = T>) -> T {
+    let mut one = pin!(one);
+    let mut other = pin!(other);
+    poll_fn(|context| match one.as_mut().poll(context) {
+        Poll::Pending => other.as_mut().poll(context),
+        ready @ Poll::Ready(_) => ready,
+    })
+    .await
 }

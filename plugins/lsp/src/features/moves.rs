@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 use std::time::{Duration, Instant};
 
-use apex_sdk::{Error, Level, Result, ServiceCall, files, services};
+use apex_sdk::{Error, ErrorKind, Level, Result, ServiceCall, files, services};
 use futures::future::join_all;
 use lsp_types::request::{Request as _, WillRenameFiles};
 use serde::Deserialize;
@@ -26,8 +26,8 @@ use crate::workspace::Workspace;
 
 const BEFORE: &str = "will-rename";
 const AFTER: &str = "did-rename";
-/// The longest that servers can delay a move.
-const WAIT: Duration = Duration::from_secs(5);
+/// A caller cannot wait longer than a minute for one answer. After this, it may ask again.
+const WAIT_MAX: Duration = Duration::from_secs(55);
 /// The edits for a move that has not been reported by then are dropped.
 const EXPIRY: Duration = Duration::from_secs(60);
 const RETRY_DELAY: Duration = Duration::from_millis(100);
@@ -55,7 +55,7 @@ struct Request {
 struct Plan {
     made_at: Instant,
     moved: Move,
-    answers: Vec<(Rc<Server>, Result<Edits>)>,
+    answers: Vec<(Rc<Server>, Edits)>,
     /// Why imports may be broken if no server has edits.
     gap: Option<&'static str>,
 }
@@ -99,7 +99,10 @@ impl Moves {
                 services::reply(id, answer.as_deref()).ok();
                 return Ok(());
             }
-            let plan = Plan::new(resolved, servers).await;
+            let plan = match Plan::new(resolved, servers).await {
+                Ok(plan) => plan,
+                Err(error) => return services::reply(id, Err(&error)),
+            };
             // If the caller has given up, the file may have moved while the servers were at work.
             services::reply(id, Ok(""))?;
             plans.borrow_mut().extend(plan.map(|plan| (request, plan)));
@@ -179,11 +182,15 @@ fn resolve(request: &Request, workspace: &Workspace) -> Request {
 }
 
 impl Plan {
-    async fn new(Request { from, to }: Request, servers: Vec<Rc<Server>>) -> Option<Self> {
+    /// Fails unless every server has answered, so that the caller can leave the file where it is.
+    async fn new(Request { from, to }: Request, servers: Vec<Rc<Server>>) -> Result<Option<Self>> {
         // Looking at a file of another project would ask for trust.
         let kind = match servers[..] {
             [] => None,
-            _ => Some(files::kind(&from).ok().filter(|kind| *kind != MISSING)?),
+            _ => match files::kind(&from) {
+                Ok(MISSING) | Err(_) => return Ok(None),
+                Ok(kind) => Some(kind),
+            },
         };
         let moved = Move {
             from,
@@ -191,17 +198,21 @@ impl Plan {
             is_directory: kind == Some(DIRECTORY),
         };
         let asked = servers.iter().map(|server| async {
-            let late = || server.error(&format!("no answer within {} s", WAIT.as_secs()));
-            let edits = tasks::timeout(WAIT, ask(server, &moved)).await;
+            let limit = server.timeout().min(WAIT_MAX);
+            let late = || {
+                let problem = server.error(&format!("no answer within {} s", limit.as_secs()));
+                Error::new(ErrorKind::Retry, problem.message)
+            };
+            let edits = tasks::timeout(limit, ask(server, &moved)).await;
             edits.unwrap_or_else(|| Err(late()))
         });
-        let answers = join_all(asked).await;
-        Some(Self {
+        let answers = Result::<Vec<_>>::from_iter(join_all(asked).await)?;
+        Ok(Some(Self {
             made_at: Instant::now(),
             gap: gap(&moved, &servers),
             moved,
             answers: servers.into_iter().zip(answers).collect(),
-        })
+        }))
     }
 
     /// Tells the servers of the move and applies their edits. Returns the answer for the caller.
@@ -212,20 +223,18 @@ impl Plan {
         let (mut edited, mut answer) = (BTreeSet::new(), Ok(String::new()));
         for (server, edits) in self.answers {
             server.report_move(&self.moved);
-            let outcome = match edits {
-                Ok(None) => continue,
-                Ok(Some((snapshot, changes))) => {
-                    // Two servers for one language would make the same edits.
-                    let paths = BTreeSet::from_iter(changes.iter().filter_map(|it| it.path()));
-                    if !edited.is_disjoint(&paths) {
-                        continue;
-                    }
-                    edited.extend(paths);
-                    Transaction::new(snapshot).apply(changes).await
-                }
-                Err(error) => Err(error),
+            let Some((snapshot, changes)) = edits else {
+                continue;
             };
-            match outcome {
+
+            // Two servers for one language would make the same edits.
+            let paths = BTreeSet::from_iter(changes.iter().filter_map(|change| change.path()));
+            if !edited.is_disjoint(&paths) {
+                continue;
+            }
+            edited.extend(paths);
+
+            match Transaction::new(snapshot).apply(changes).await {
                 Ok(summary) => {
                     logged(notice(Level::Info, &format!("imports: {summary}")));
                     answer = answer.map(|_| "updated imports; choose `Putall`".into());

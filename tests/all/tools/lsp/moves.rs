@@ -1,5 +1,7 @@
 //! `RenameFile` updates imports, and works without `lsp` too.
 
+use std::fs;
+
 use apex_tests::harness::{Home, Peer, Pty};
 use serde_json::{Value, json};
 
@@ -10,7 +12,11 @@ const WILL: &str = "workspace/willRenameFiles";
 const DID: &str = "workspace/didRenameFiles";
 
 fn start() -> Home {
-    let home = scripted::start("");
+    start_with("")
+}
+
+fn start_with(config: &str) -> Home {
+    let home = scripted::start(config);
     let filters = json!({"filters": [
         {"pattern": {"glob": "**/*.x", "matches": "file"}},
         {"pattern": {"glob": "**", "matches": "folder"}},
@@ -83,7 +89,45 @@ fn a_rename_in_the_tree_says_that_the_imports_are_unsaved() {
 }
 
 #[test]
-fn a_file_moves_whatever_happens_to_its_imports() {
+fn a_rename_outwaits_a_slow_server_and_cancelling_changes_nothing() {
+    let home = start_with("timeout-seconds = 2");
+    scripted::assert_synchronized(&Window::open(&home, "a.x"));
+    let mut script = import_edits(&home, &["b.x"]);
+    script["wait"] = "gate".into();
+    on(&home, WILL, &script);
+    let mut ui = Pty::apex(&home, &[path(&home, "a.x").to_str().unwrap()]);
+    ui.wait_tag("a.x");
+
+    ui.keys("\x1b[19~RenameFile cancelled.x\r");
+    ui.wait_for("Move without updating imports");
+    ui.keys("\x1b");
+    ui.wait_for("a.x was not moved");
+
+    ui.keys("\x1b[19~RenameFile new.x\r");
+    ui.wait_for("Move without updating imports");
+    assert_eq!(on_disk(&path(&home, "a.x")), SOURCE);
+    fs::write(home.path().join("gate"), "").unwrap();
+    ui.wait_for("updated imports");
+    let importer = Window::open(&home, "b.x");
+    wait_text("one moved", || importer.text());
+    assert_eq!(on_disk(&path(&home, "new.x")), SOURCE);
+}
+
+#[test]
+fn a_script_moves_no_file_without_an_answer_from_the_server() {
+    let home = start_with("timeout-seconds = 2");
+    let window = Window::open(&home, "a.x");
+    scripted::assert_synchronized(&window);
+
+    for script in [json!({"silent": true}), json!({"exit": 1})] {
+        on(&home, WILL, &script);
+        window.fails("RenameFile new.x", "a.x was not moved");
+        assert_eq!(on_disk(&window.path), SOURCE);
+    }
+}
+
+#[test]
+fn a_file_moves_if_its_imports_are_out_of_reach() {
     let home = start();
     let window = Window::open(&home, "a.x");
     scripted::assert_synchronized(&window);
@@ -95,19 +139,14 @@ fn a_file_moves_whatever_happens_to_its_imports() {
         ended.stderr
     };
     let outside = json!({"changes": {uri(&home, "../outside.x"): [edit(0, 0, 0, "x")]}});
-    for (name, script, cause) in [
-        ("1.x", json!({"result": outside}), "outside the project"),
-        ("2.x", json!({"silent": true}), "no answer within 5 s"),
-        ("3.x", json!({"exit": 1}), "restarting"),
-    ] {
-        on(&home, WILL, &script);
-        assert_contains(&rename(name), "imports were not updated");
-        wait_text(cause, || window.exec("Lsp log"));
-    }
+    on(&home, WILL, &json!({"result": outside}));
+    assert_contains(&rename("1.x"), "imports were not updated");
+    wait_text("outside the project", || window.exec("Lsp log"));
+
     on(&home, WILL, &import_edits(&home, &["b.x"]));
     home.ok(&["tool", "grant", "--needed", "tree"]);
     Peer::follow(&home).wait(|peer| peer.state().meta().tool_of("RenameFile").map(drop));
-    assert_eq!(rename("4.x"), "");
+    assert_eq!(rename("2.x"), "");
     assert_eq!(Window::open(&home, "b.x").text(), SOURCE);
 }
 
