@@ -57,6 +57,12 @@ impl Tool for Tests {
             .strip_suffix(PANEL_SUFFIX)
             .or(name.strip_suffix(OUTPUT_SUFFIX));
         let root = own.map_or_else(|| call.project(), |it| Ok(it.into()))?;
+
+        // The results in view may be those of another project than the file's.
+        if call.arguments() == "hide" && own.is_none() {
+            let mut shown = self.projects.values().filter(|project| project.is_shown());
+            return shown.try_for_each(Project::hide).map(|()| Progress::Done);
+        }
         self.make_room(&root)?;
 
         let project = self.project(&root);

@@ -180,6 +180,21 @@ fn a_project_runs_each_package_once_and_names_a_runner_that_is_missing() {
 }
 
 #[test]
+fn the_results_are_hidden_from_a_file_of_another_project() {
+    let mut project = Project::new(&[("test_a.py", "def test_a(): pass"), ("other/b", "beta")]);
+    project.editor.home.git(&["init", "other"]);
+    project.editor.command("Test file");
+    project.wait_summary("1 passed");
+    project.see(&["Tests"]);
+
+    let other = project.editor.home.files().join("other/b");
+    project.editor.command(&format!("New {}", other.display()));
+    project.editor.ui.wait_for("beta");
+    project.editor.command("Test hide");
+    project.editor.ui.wait_gone("Tests");
+}
+
+#[test]
 fn the_counts_are_those_of_pytest() {
     let text = "import pytest
 @pytest.fixture
