@@ -56,7 +56,7 @@ fn configurations_are_offered_or_found_by_name() {
         offers("c")
             .unwrap_err()
             .message
-            .contains(r#"takes "a", "b", `file`"#)
+            .contains(r#"takes "a", "b", `file [ARGUMENTS]`"#)
     );
 }
 
