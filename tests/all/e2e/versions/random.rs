@@ -43,7 +43,12 @@ impl File {
                 run(&["Undo"]);
                 self.edit(home, random);
             }
-            2 if path.exists() => run(&["Get!"]),
+            2 if path.exists() => {
+                // The first one only warns.
+                let window = home.window_id(&format!("/{}", self.name));
+                drop(home.run(&["window", "-w", &window, "exec", "Get"]));
+                run(&["Get"]);
+            }
             3 => {
                 fs::write(&path, &other).unwrap();
                 run(&["Put!"]);
