@@ -11,6 +11,7 @@ use tree_sitter::{
     QueryCursorOptions, QueryCursorState, QueryMatch, StreamingIterator as _, Tree,
 };
 
+use crate::backlog::Backlog;
 use crate::changes::Changes;
 use crate::known_folds::KnownFolds;
 use crate::languages::Language;
@@ -26,8 +27,8 @@ const STEP_REPORT_COUNT: usize = 50;
 const QUERY_DEPTH_MAX: u32 = 512;
 const OPEN_MATCH_COUNT_MAX: u32 = 256;
 const QUERY_TIME_MAX: Duration = Duration::from_secs(2);
-/// Editing a tree takes time in its width, so more splices than this are told to it as one.
-const SPLICE_COUNT_MAX: usize = 32;
+/// The most splices that a tree is told of one by one between two uses. See [`Backlog`].
+const SPLICE_COUNT_MAX: usize = 64;
 /// No keyword is longer.
 const WORD_COUNT_MAX: usize = 32;
 
@@ -47,6 +48,9 @@ pub struct Document {
     parser: Parser,
     tree: Option<Tree>,
     embedded: Trees,
+    /// The number of splices since the tree was last used.
+    splice_count: usize,
+    backlog: Option<Backlog>,
     state: State,
     nesting: Nesting,
     /// The bytes whose text or nodes have changed since [`Self::take_changed_lines`].
@@ -92,6 +96,8 @@ impl Document {
             folds: KnownFolds::default(),
             has_only_longer_words: false,
             embedded: Trees::default(),
+            splice_count: 0,
+            backlog: None,
             state: State::Unparsed,
         }
     }
@@ -106,45 +112,83 @@ impl Document {
     }
 
     pub fn edit(&mut self, edit: &Edited) -> Result {
-        let (old_version, old_len) = (self.mirror.version(), self.mirror.text().len_chars());
-        let mut merged = None;
-        let is_merged = edit.splices.len() > SPLICE_COUNT_MAX;
+        if edit.after <= self.mirror.version() {
+            return Ok(());
+        }
+
+        self.splice_count += edit.splices.len();
+        let is_burst = self.splice_count > SPLICE_COUNT_MAX;
+        let mut told = Vec::new();
         self.mirror.apply_with(edit, |text, splice| {
             self.parser.reset();
-            let splice = match is_merged {
-                // The first call has the text before all splices.
-                true if merged.is_some() => return,
-                true => &*merged.insert(merge(text, &edit.splices)),
-                false => splice,
+            let Some(tree) = &self.tree else {
+                return;
             };
-            if let Some(tree) = &mut self.tree {
-                let edit = input_edit(text, splice);
-                tree.edit(&edit);
-                self.embedded.edit(&edit);
-                self.changed.edit(&edit);
-                self.unsettled.edit(&edit);
-                self.folds.edit(&edit);
-                self.has_only_longer_words = self.has_only_longer_words
-                    && self.language.injections().is_none()
-                    && lengthens_word(&tree.language(), text, splice);
-                self.state = State::Edited;
+
+            self.state = State::Edited;
+            self.has_only_longer_words = self.has_only_longer_words
+                && !is_burst
+                && self.language.injections().is_none()
+                && lengthens_word(&tree.language(), text, splice);
+            if is_burst {
+                let backlog = self.backlog.get_or_insert_with(|| Backlog::new(text));
+                backlog.add(text, splice);
+            } else {
+                told.push(input_edit(text, splice));
             }
         })?;
-        if self.language.limits_nesting()
-            && self.mirror.version() != old_version
-            && let (Some(first), Some(last)) = (edit.splices.first(), edit.splices.last())
-        {
-            let text = self.mirror.text();
-            let end = last.at.range().end + text.len_chars() - old_len;
-            let lines = text.char_to_line(first.at.range().start)..=text.char_to_line(end);
-            self.nesting.scan(text, lines);
+        for edit in &told {
+            self.edit_tree(edit);
+        }
+
+        if self.language.limits_nesting() {
+            self.scan_nesting(&edit.splices);
+        }
+        if is_burst {
+            self.excerpt = None;
         }
         self.excerpt.as_mut().map_or(Ok(()), |it| it.edit(edit))
+    }
+
+    /// Moves the tree, and all that refers to its text.
+    fn edit_tree(&mut self, edit: &InputEdit) {
+        if let Some(tree) = &mut self.tree {
+            tree.edit(edit);
+        }
+        self.embedded.edit(edit);
+        self.changed.edit(edit);
+        self.unsettled.edit(edit);
+        self.folds.edit(edit);
+    }
+
+    /// Tells the tree of all edits. Call this before using it.
+    fn catch_up(&mut self) {
+        self.splice_count = 0;
+        if let Some(backlog) = self.backlog.take() {
+            let edit = backlog.into_edit(self.mirror.text());
+            self.edit_tree(&edit);
+        }
+    }
+
+    /// Scans the lines that an edit has changed. The mirror already has the edit.
+    fn scan_nesting(&mut self, splices: &[Splice]) {
+        let text = self.mirror.text();
+        let mut old_end = 0;
+        let mut new_end = 0;
+        for splice in splices {
+            let start = new_end + splice.at.range().start - old_end;
+            old_end = splice.at.range().end;
+            new_end = start + splice.text.chars().count();
+
+            let lines = text.char_to_line(start)..=text.char_to_line(new_end);
+            self.nesting.scan(text, lines);
+        }
     }
 
     /// Parses just enough to colour these ranges, in a time that does not depend on the length of
     /// the text. Returns `None` before the first full parse, or if too little can be left out.
     pub fn excerpt(&mut self, views: &[Range<usize>]) -> Option<&mut Self> {
+        self.catch_up();
         let text = self.mirror.text();
         let byte = |at: usize| text.char_to_byte(at.min(text.len_chars()));
         let views = Vec::from_iter(views.iter().map(|view| byte(view.start)..byte(view.end)));
@@ -172,6 +216,7 @@ impl Document {
     /// Has [`Self::step`] go on until the tree equals that of a full parse, unless an edit comes
     /// first. Returns whether the tree may change.
     pub fn request_exact_tree(&mut self) -> bool {
+        self.catch_up();
         self.excerpt = None;
         let (State::Edited | State::Approximate, Some(tree)) = (&self.state, &self.tree) else {
             return self.embedded.discard_approximate();
@@ -190,6 +235,7 @@ impl Document {
 
     /// Does some parsing, and returns whether the tree is up to date.
     pub fn step(&mut self) -> bool {
+        self.catch_up();
         let reusable = match &self.state {
             State::Approximate | State::Exact => return true,
             State::Unparsed | State::Edited => self.tree.as_ref(),
@@ -365,21 +411,6 @@ fn lengthens_word(grammar: &tree_sitter::Language, text: &Rope, splice: &Splice)
         && !old.is_empty()
         && !is_keyword(&old)
         && !is_keyword(&(old + &splice.text))
-}
-
-/// Returns one splice with the effect of several, which are in order.
-fn merge(text: &Rope, splices: &[Splice]) -> Splice {
-    let start = splices.first().map_or(0, |first| first.at.range().start);
-    let (mut end, mut new) = (start, String::new());
-    for splice in splices {
-        new.extend(text.slice(end..splice.at.range().start).chunks());
-        new.push_str(&splice.text);
-        end = splice.at.range().end;
-    }
-    Splice {
-        at: (start..end).into(),
-        text: new,
-    }
 }
 
 fn input_edit(text: &Rope, splice: &Splice) -> InputEdit {

@@ -23,6 +23,8 @@ mod changes;
 
 mod settling;
 
+mod backlog;
+
 mod known_folds;
 
 pub mod document;

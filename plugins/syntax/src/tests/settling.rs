@@ -102,3 +102,23 @@ fn an_unfinished_statement_settles_without_the_rest_of_the_text() {
         assert!(document.take_changed_lines().len() < 5000, "{typed}");
     }
 }
+
+#[test]
+fn the_edits_of_a_macro_leave_the_tree_and_the_folds_of_a_fresh_parse() {
+    let function = "fn é() {\n    g(a);\n}\n";
+    let count = function.chars().count();
+    let mut document = parse("rust", &function.repeat(200));
+    folds::updated_ranges(&mut document);
+
+    for number in 20..120 {
+        let start = number * count;
+        edit(&mut document, start..start + count, "");
+        edit(&mut document, count..count, "fn h() {}\nfn i() {\n}\n");
+    }
+    settle(&mut document);
+
+    let fresh = parse("rust", &document.mirror().text().to_string());
+    assert!(nodes(&document) == nodes(&fresh));
+    let expected = folds::ranges(fresh.parsed().unwrap());
+    assert!(folds::updated_ranges(&mut document) == Some(expected));
+}
