@@ -47,9 +47,15 @@ impl<'a> PackageRun<'a> {
         let mut shared = state.borrow_mut();
         setup.notes.iter().for_each(|it| shared.latest.note(it));
         let counts = shared.latest.counts;
+
+        // A file that is closed, or that this run has just saved, has not been followed yet.
+        let suite = shared.suite(&setup.package);
+        for path in Vec::from_iter(suite.files.keys().cloned()) {
+            suite.follow_disk(&path);
+        }
         Self {
             state,
-            recorder: Recorder::begin(shared.suite(&setup.package), tests, snapshot, counts),
+            recorder: Recorder::begin(suite, tests, snapshot, counts),
             setup,
             place,
             widens: false,

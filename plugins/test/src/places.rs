@@ -67,6 +67,10 @@ impl Snapshot {
         places.take(PLACE_COUNT_MAX).collect()
     }
 
+    pub fn files(&self) -> impl Iterator<Item = &Rc<Tested>> {
+        self.files.values().flatten()
+    }
+
     fn file(&mut self, path: String) -> Option<Rc<Tested>> {
         if self.len < SNAPSHOT_LEN_MAX && !self.files.contains_key(&path) {
             let text = disk::read(&path);

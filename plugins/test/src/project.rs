@@ -1,12 +1,16 @@
 //! A project's run, and the views of its results.
 
 use std::cell::{Ref, RefCell};
+use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use apex_sdk::panels::{self, Panel};
 use apex_sdk::proposals::{self, Change};
 use apex_sdk::tasks::{self, Task};
-use apex_sdk::{Call, ChildEvent, Error, ErrorKind, Event, Result, process, show_output, status};
+use apex_sdk::{
+    BufferId, Call, ChildEvent, Error, ErrorKind, Event, Result, process, session, show_output,
+    status,
+};
 use runners::{Row, Test};
 
 use crate::marks::Marks;
@@ -31,6 +35,8 @@ pub struct Project {
     visited: Option<(usize, Test)>,
     tree: Tree,
     marks: Marks,
+    /// The buffers whose files may have changed on disk. They wait for the end of a run.
+    touched: BTreeSet<BufferId>,
     /// The timer before which the views are not updated again.
     interval: Option<Event>,
 }
@@ -183,9 +189,9 @@ impl Project {
             Event::Child(id, ChildEvent::Exited(_)) => {
                 self.state.borrow_mut().process.take_if(|it| it == id);
             }
-            Event::Reset(_) | Event::Saved(_) | Event::Named(_) => {
-                self.state.borrow_mut().has_changed = true
-            }
+            Event::Reset(buffer) => self.touch(*buffer),
+            Event::Saved(saved) => self.touch(saved.buffer),
+            Event::Named(_) => self.state.borrow_mut().has_changed = true,
             // apex moves marks through edits, but does not bring back those of deleted text.
             Event::Edited(edit) if edit.undo => self.state.borrow_mut().has_changed = true,
             _ => {}
@@ -199,6 +205,10 @@ impl Project {
         if self.interval.is_some() || !std::mem::take(&mut self.state.borrow_mut().has_changed) {
             return Ok(());
         }
+        if !self.run.is_running() {
+            self.follow_disk();
+        }
+
         let count: usize = self.suites().iter().map(|it| it.outcomes.len()).sum();
         self.interval = Some(tasks::timer(INTERVAL_MS + count as u64 / 10)?);
         let panel = self.update_panel();
@@ -216,6 +226,20 @@ impl Project {
         panel
             .and(self.marks.draw(&state.suites))
             .and(status::set_segment(&self.root, &text, "Test results"))
+    }
+
+    fn touch(&mut self, buffer: BufferId) {
+        self.touched.insert(buffer);
+        self.state.borrow_mut().has_changed = true;
+    }
+
+    fn follow_disk(&mut self) {
+        for id in std::mem::take(&mut self.touched) {
+            let buffer = session::buffer(id).ok();
+            if let Some(path) = buffer.as_ref().and_then(document::real_path) {
+                self.state.borrow_mut().follow_disk(&path);
+            }
+        }
     }
 
     fn open(&self, suite: usize, test: &Test, call: &Call) -> Result {

@@ -1,6 +1,7 @@
 //! Enters the reports of one run into a suite, and finds the tests that were not reported.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
 
 use runners::{NOTE, Test, disk};
 
@@ -180,6 +181,10 @@ impl Recorder {
     /// Forgets the tests that no longer exist. A runner can stop at a failure, so earlier failures
     /// stay until a run has none.
     pub fn end(&mut self, suite: &mut Suite) {
+        for file in self.snapshot.files() {
+            suite.files.insert(file.path.clone(), Rc::clone(file));
+        }
+
         let is_broken = self.is_incomplete || self.is_broken(suite);
         let has_failed = suite.failures().any(|it| it.1.run == self.run);
         suite.outcomes.retain(|test, outcome| {

@@ -1,16 +1,19 @@
 //! The latest result of each test in a package.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
 
-use runners::{ANY, Package, Test};
+use runners::{ANY, Package, Test, disk};
 
-use crate::places::Place;
+use crate::places::{FILE_LEN_MAX, Place, Tested};
 use crate::report::Status;
 
 pub struct Suite {
     pub package: Package,
     /// No key is a group. One without names is a failure of its whole unit.
     pub outcomes: BTreeMap<Test, Outcome>,
+    /// The files that were open during a run or that a failure has named, as last seen on disk.
+    pub files: BTreeMap<String, Rc<Tested>>,
 }
 
 #[derive(Debug, Default)]
@@ -59,6 +62,61 @@ impl Outcome {
 }
 
 impl Suite {
+    pub const fn new(package: Package) -> Self {
+        Self {
+            package,
+            outcomes: BTreeMap::new(),
+            files: BTreeMap::new(),
+        }
+    }
+
+    /// Like [`Self::follow`], with the text that a file has on disk.
+    pub fn follow_disk(&mut self, path: &str) -> bool {
+        self.files.contains_key(path) && self.follow(path, disk::read(path).unwrap_or_default())
+    }
+
+    /// Withdraws the results that a file's new text has made wrong: a failure to build or load it,
+    /// and those of the tests that it has lost. Returns whether there was such a failure.
+    pub fn follow(&mut self, path: &str, text: String) -> bool {
+        let Some(old) = self.files.get(path).filter(|old| old.text != text).cloned() else {
+            return false;
+        };
+        self.forget_removed_tests(&old, &text);
+        let path = path.to_owned();
+        self.files
+            .insert(path.clone(), Rc::new(Tested { path, text }));
+
+        // The mistake need not be in the line that the compiler has named.
+        let mut was_broken = false;
+        for (test, outcome) in &mut self.outcomes {
+            let first_place = outcome.places.first();
+            let is_in_file = first_place.is_some_and(|place| place.file.path == old.path);
+            if test.names.is_empty() && is_in_file && !outcome.is_outdated {
+                outcome.is_outdated = true;
+                was_broken = true;
+            }
+        }
+        was_broken
+    }
+
+    /// A failed test stays, so that `Test failed` runs its file if it was only renamed.
+    fn forget_removed_tests(&mut self, old: &Tested, text: &str) {
+        let Some(source) = self.package.source(&old.path) else {
+            return;
+        };
+        if old.text.len().max(text.len()) as u64 > FILE_LEN_MAX {
+            return;
+        }
+
+        let present = BTreeSet::from_iter(source.items(text).into_iter().map(|item| item.test));
+        let mut removed = source.items(&old.text);
+        removed.retain(|item| !present.contains(&item.test));
+        self.outcomes.retain(|test, outcome| {
+            let is_removed = removed.iter().any(|item| item.test.covers(test));
+            !is_removed || outcome.reported == Status::Failed
+        });
+    }
+
     /// Returns the results of a test or a group.
     pub fn under<'a>(&'a self, test: &'a Test) -> impl Iterator<Item = (&'a Test, &'a Outcome)> {
         let names = test

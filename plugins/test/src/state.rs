@@ -1,8 +1,6 @@
 //! The results and output of a project's runs.
 
-use std::collections::BTreeMap;
-
-use runners::Package;
+use runners::{Package, disk};
 
 use crate::report::one_line;
 use crate::results::{Counts, Suite};
@@ -76,16 +74,23 @@ impl State {
             && counts.passes() > 0
     }
 
+    /// Withdraws the results that a change of a file on disk has made wrong.
+    pub fn follow_disk(&mut self, path: &str) {
+        for suite in &mut self.suites {
+            if suite.follow_disk(path) {
+                let name = disk::name(path);
+                (self.latest).note(&format!("{name} has changed since; run the tests again"));
+            }
+        }
+    }
+
     pub fn suite(&mut self, package: &Package) -> &mut Suite {
         let index = self.suites.iter().position(|it| {
             it.package.directory == package.directory
                 && it.package.runner.name == package.runner.name
         });
         let index = index.unwrap_or_else(|| {
-            self.suites.push(Suite {
-                package: package.clone(),
-                outcomes: BTreeMap::new(),
-            });
+            self.suites.push(Suite::new(package.clone()));
             self.suites.len() - 1
         });
         // The user may have changed the runner's definition.

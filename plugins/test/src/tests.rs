@@ -1,6 +1,5 @@
 //! From the output of runners to rows. The fixtures were recorded in a project at `/p`.
 
-use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use runners::{Package, Runner, Runners, Test};
@@ -9,7 +8,8 @@ use crate::document::Document;
 use crate::output::{End, Output};
 use crate::places::{Place, Snapshot, Tested, mentions, without_causes};
 use crate::recorder::Recorder;
-use crate::results::{Counts, Suite};
+use crate::report::Status;
+use crate::results::{Counts, Outcome, Suite};
 use crate::tree::Tree;
 
 fn suite(name: &str) -> Suite {
@@ -24,10 +24,7 @@ fn suite(name: &str) -> Suite {
     Runners::with(include_str!("../fixtures/config-1.toml"))
         .unwrap()
         .refresh(&mut package);
-    Suite {
-        package,
-        outcomes: BTreeMap::new(),
-    }
+    Suite::new(package)
 }
 
 fn test(unit: &str, names: &[&str]) -> Test {
@@ -304,6 +301,49 @@ fn a_failure_is_found_inside_its_test_after_edits() {
             expected
         );
     }
+}
+
+#[test]
+fn a_changed_file_withdraws_its_failure_to_load_and_the_tests_that_it_has_lost() {
+    let kept = "def test_a(): pass\n";
+    let file = Rc::new(Tested {
+        path: "/p/test_x.py".into(),
+        text: format!("{kept}def test_b(): pass\ndef test_c(): assert 0\n"),
+    });
+    let mut suite = suite("pytest");
+    suite.files.insert(file.path.clone(), Rc::clone(&file));
+    for (names, reported) in [
+        (&[][..], Status::Failed),
+        (&["test_a"], Status::Passed),
+        (&["test_b"], Status::Passed),
+        (&["test_c"], Status::Failed),
+    ] {
+        let place = Place {
+            file: Rc::clone(&file),
+            line: 2,
+        };
+        let outcome = Outcome {
+            reported,
+            places: vec![place],
+            ..Outcome::default()
+        };
+        suite.outcomes.insert(test("test_x.py", names), outcome);
+    }
+
+    assert!(!suite.follow(&file.path, file.text.clone()));
+    assert_eq!(suite.failures().count(), 2);
+
+    assert!(suite.follow(&file.path, kept.into()));
+    let left = suite.outcomes.iter();
+    let left = left.map(|(test, outcome)| (test.names.concat(), outcome.status()));
+    assert_eq!(
+        Vec::from_iter(left),
+        [
+            (String::new(), Status::Unknown),
+            ("test_a".into(), Status::Passed),
+            ("test_c".into(), Status::Failed),
+        ]
+    );
 }
 
 fn json_lines(reports: &[&str]) -> String {
