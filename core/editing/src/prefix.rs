@@ -104,18 +104,16 @@ impl<'a> Prefixes<'a> {
         Some(out.insert(selection.with_span(Span::new(start, rest)), new))
     }
 
-    /// Removes a prefix that nothing was typed after, unless its comment continues below.
+    /// Removes a prefix that nothing was typed after.
     pub(super) fn end(&self, out: &mut Builder, cursor: Selection) -> Option<Selection> {
         let (line, prefix) = self.unused(cursor)?;
-        let below = self.cx.text.line_end(line.q1) + 1;
-        let is_continued = below < self.cx.text.len() && self.kind_at(below) == Some(prefix.kind);
         let kept = match prefix.kind {
             Kind::Item => prefix
                 .own
                 .rfind("> ")
                 .map_or("", |at| &prefix.own[..at + 2]),
-            Kind::LineComment | Kind::Quotation if !is_continued => split_blanks(&prefix.own).0,
-            _ => return None,
+            Kind::LineComment | Kind::Quotation => split_blanks(&prefix.own).0,
+            Kind::Opener | Kind::Star => return None,
         };
         let removed = Span::new(line.q0 + text::count(kept), line.q1);
         Some(out.insert(cursor.with_span(removed), ""))
@@ -191,10 +189,6 @@ impl<'a> Prefixes<'a> {
         }
         let prefix = self.read(line)?;
         (text::count(&prefix.own) == line.len()).then_some((line, prefix))
-    }
-
-    fn kind_at(&self, q: u64) -> Option<Kind> {
-        Some(self.read(self.reader.line_content(q))?.kind)
     }
 
     fn read(&self, line: Span) -> Option<Prefix> {

@@ -94,10 +94,16 @@ fn type_char(cx: &Context<'_>, typed: char) -> Plan {
 }
 
 /// Breaks the line. With automatic indentation, the new one is indented and continues a comment or
-/// a list, and an empty item is removed instead.
+/// a list, and an empty line of either loses its marker instead.
 #[must_use]
 pub fn newline(cx: &Context<'_>) -> Plan {
     break_lines(cx, true)
+}
+
+/// Like [`newline`], but it also continues an empty line of a comment or a list, as vim does.
+#[must_use]
+pub fn continued_line(cx: &Context<'_>) -> Plan {
+    break_lines(cx, false)
 }
 
 fn break_lines(cx: &Context<'_>, ends_lists: bool) -> Plan {
@@ -129,7 +135,7 @@ pub fn open_below(cx: &Context<'_>) -> Plan {
     let end = |at| Selection::cursor(lines::content(&cx.text, &row(&at)).q1);
     let ends = cx.clone().with_selections(cx.selections.transform(end));
     let rows = ends.selections.iter().map(row).zip(0..);
-    break_lines(&ends, false).keeping(rows.map(|(row, added)| (row.clone(), row.start + added)))
+    continued_line(&ends).keeping(rows.map(|(row, added)| (row.clone(), row.start + added)))
 }
 
 /// Starts a new line above the line of each cursor.

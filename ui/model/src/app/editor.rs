@@ -486,6 +486,7 @@ pub(super) fn plan(
     let text = cx.text();
     Some(match edit {
         Edit::Type(typed) => Ok(typing::type_text(cx, typed)),
+        Edit::Newline if ws.has_vim_keys() => Ok(typing::continued_line(cx)),
         Edit::Newline => Ok(typing::newline(cx)),
         Edit::Tab => Ok(typing::tab(cx)),
         Edit::Erase(what) => Ok(typing::erase(cx, what.extent())),

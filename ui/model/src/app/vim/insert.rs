@@ -427,7 +427,7 @@ fn overwrite(scene: &mut Scene<'_>, new: char) -> Result {
     let overwritten = spans.iter().map(|span| cx.text().slice(*span)).collect();
     let plan = match new {
         '\n' if scene.memory.is_pasting => Clip::from(String::from(new)).paste(&cx, false)?,
-        '\n' => typing::newline(&cx),
+        '\n' => typing::continued_line(&cx),
         _ => {
             let splices = spans
                 .iter()
