@@ -38,6 +38,8 @@ struct Mark {
     at: Anchor<u64>,
     /// The file to open if the buffer has been closed.
     path: Option<String>,
+    /// Whether it is in the listing behind the first screen, which the user has never seen.
+    is_covered: bool,
 }
 
 impl Mark {
@@ -50,6 +52,7 @@ impl Mark {
             window,
             at: Anchor::new(ws.node().revision(id), view.dot.q0, Gravity::Left),
             path: (is_file && !buffer.is_private()).then(|| buffer.name().into()),
+            is_covered: ws.geometry.panes.first_screen() == Some(window),
         })
     }
 
@@ -115,11 +118,8 @@ impl Jumps {
             (&mut self.forward, &mut self.back)
         };
         while let Some(mark) = from.pop() {
-            if self
-                .here
-                .as_ref()
-                .is_some_and(|here| here.is_on_line_of(ws, &mark))
-            {
+            let is_here = |here: &Mark| here.is_on_line_of(ws, &mark);
+            if mark.is_covered || self.here.as_ref().is_some_and(is_here) {
                 continue;
             }
             let own = ws.state().window(mark.window).map(|_| mark.window);

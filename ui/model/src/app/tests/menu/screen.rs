@@ -229,6 +229,13 @@ fn keys_on_the_first_screen_choose_a_file_or_uncover_the_listing() {
 }
 
 #[test]
+fn going_back_does_not_uncover_the_listing() {
+    let mut world = first_screen(80, 24);
+    world.keys("Down Enter Ctrl-O Ctrl-O Ctrl-O");
+    assert!(!world.screen_has("a.txt"));
+}
+
+#[test]
 fn the_tree_goes_with_the_first_screen_unless_the_user_has_been_in_it() {
     for is_entered in [false, true] {
         let mut world = first_screen(100, 30);
