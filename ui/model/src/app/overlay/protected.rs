@@ -186,6 +186,10 @@ impl Overlay for Protected {
 
         self.asking.give_way(cx.ws, bound);
         if self.presence() == Presence::Focused {
+            // The end of the click that has led to the question is not an attempt to answer it.
+            if raw.is_pointer_motion() {
+                return Response::Keep(None);
+            }
             return Response::Fail("keys that were typed ahead cannot answer a question".into());
         }
         self.asking.pass(cx.ws, raw);

@@ -66,16 +66,19 @@ fn the_keys_for_a_question_that_has_ended_go_nowhere() {
     assert!(answers(&rig).is_empty());
 }
 
-fn offered_after(keys: &str) -> Rig {
-    let mut rig = Rig::new("|");
-    rig.keys(keys);
-    let steps = ToolQuestion {
+fn deletion() -> ToolQuestion {
+    ToolQuestion {
         id: 1,
         title: "Delete it?".into(),
         detail: String::new(),
         choices: vec!["Delete".into()],
-    };
-    rig.send(ToUi::Overlay(rig.tool, Update::Offer(steps)));
+    }
+}
+
+fn offered_after(keys: &str) -> Rig {
+    let mut rig = Rig::new("|");
+    rig.keys(keys);
+    rig.send(ToUi::Overlay(rig.tool, Update::Offer(deletion())));
     rig
 }
 
@@ -111,6 +114,16 @@ fn only_keys_that_follow_the_sight_of_an_offer_answer_it() {
         assert_eq!(steps(&rig), [step], "{keys}");
         assert!(!rig.world.screen_has("Delete it?"));
     }
+}
+
+#[test]
+fn the_release_of_a_button_is_not_taken_for_a_key_that_was_typed_ahead() {
+    let mut rig = Rig::new("|word");
+    rig.keys("F12");
+    rig.world.act(0, "release1 word");
+    rig.send(ToUi::Overlay(rig.tool, Update::Offer(deletion())));
+    assert!(rig.world.screen_has("Delete it?"));
+    assert!(!rig.world.screen_has("typed ahead"));
 }
 
 #[test]
