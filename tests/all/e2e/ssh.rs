@@ -87,7 +87,7 @@ fn a_ui_switches_projects_without_another_login() {
     let count = machines.sshd.connection_count();
 
     pty.keys("here\x0bPblog");
-    pty.wait_for("blog  2 windows");
+    pty.wait_for("blog  in ");
     pty.keys("\rahead ");
     pty.wait_for("ahead of blog");
     pty.keys("\x0bP");

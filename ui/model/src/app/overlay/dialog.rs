@@ -639,7 +639,7 @@ impl Dialogs {
                     self.switch_to(ws, &name);
                 }
                 Ok(all) => {
-                    dialog.fill(sources::sessions(all, &ws.state().meta().label));
+                    dialog.fill(sources::sessions(ws, all));
                 }
                 Err(error) => dialog.abandon(&error.message),
             }

@@ -188,25 +188,33 @@ pub(super) fn peers(ws: &Workspace) -> Entries {
 }
 
 /// Lists the sessions with the most recently used first and the current one last.
-pub(super) fn sessions(mut sessions: Vec<SessionInfo>, current: &str) -> Entries {
+pub(super) fn sessions(ws: &Workspace, mut sessions: Vec<SessionInfo>) -> Entries {
+    let current = ws.state().meta().label.as_str();
     sessions.order_by_key(|session| (session.label == current, Reverse(session.recency)));
     let entry = |session: SessionInfo| {
-        let plural = if session.windows == 1 { "" } else { "s" };
-        let mut detail = format!("{} window{plural}", session.windows);
+        let mut details = Vec::new();
+        // The count includes panels and hidden output, which only acme shows as windows.
+        if ws.session.is_acme() {
+            let plural = if session.windows == 1 { "" } else { "s" };
+            details.push(format!("{} window{plural}", session.windows));
+        }
         if !session.modified.is_empty() {
-            detail += &format!(", {} unsaved", session.modified.len());
+            details.push(format!("{} unsaved", session.modified.len()));
         }
 
         let mut attachments = session.attachments.iter();
         if session.label == current {
-            detail += ", current";
+            details.push("current".into());
         } else if attachments.any(|(_, kind, ..)| *kind == AttachmentKind::Ui) {
-            detail += ", attached";
+            details.push("attached".into());
         }
-        detail.extend(session.project.iter().flat_map(|root| [", in ", root]));
+        details.extend(session.project.iter().map(|root| format!("in {root}")));
 
         let label = names::session_title(&session.label, session.project.as_deref());
-        (item(label, detail), Target::Session(session.label))
+        (
+            item(label, details.join(", ")),
+            Target::Session(session.label),
+        )
     };
     sessions.into_iter().map(entry).collect()
 }
