@@ -72,8 +72,12 @@ pub async fn revert(ctx: Context<'_>, argument: &str) -> Outcome {
 
 pub async fn proceed(ctx: Context<'_>) -> Outcome {
     let operation = in_progress(ctx).await?;
-    let status = ctx.at.status().await?;
+    let mut status = ctx.at.status().await?;
+    if work_tree::stage_resolved(ctx, &status).await? {
+        status = ctx.at.status().await?;
+    }
     work_tree::check_resolved(&status)?;
+
     // Git would give them the author and the message of the commit that it has stopped at.
     if operation.is_committed && !status.section(Section::Staged).is_empty() {
         return fail("more changes are staged; run `Commit` or `Git amend` first");

@@ -1,16 +1,17 @@
 //! Keeps the buffers in step with the files that git changes.
 
-use apex_sdk::{BufferInfo, Result, session};
+use apex_sdk::{BufferInfo, Result, files, session};
 
 use super::context::{Change, Context, Outcome, Stop, fail};
-use crate::file::File;
+use crate::diff::change::Change as Versions;
+use crate::file::{self, File};
 use crate::operation::Operation;
 use crate::path::Path;
 use crate::recording::{Reach, Risk};
-use crate::repository::Repository;
+use crate::repository::{Direction, Repository};
 use crate::state::Stash;
-use crate::status::{Section, Status};
-use crate::{ask, buffer, program, risk, running};
+use crate::status::{Item, Section, Status};
+use crate::{ask, buffer, conflict, program, question, risk, running, staging};
 
 /// Runs a git command that changes files. Buffers are saved before it, and reloaded after it.
 pub async fn change(
@@ -89,7 +90,11 @@ pub async fn save(ctx: Context<'_>, only: Option<&[&Path]>) -> Outcome<()> {
         return fail(format!("{problem}; save first"));
     }
     ctx.confirm(&problem, "Save and continue").await?;
-    for (buffer, path) in unsaved() {
+    save_all(unsaved()).await
+}
+
+async fn save_all(buffers: Vec<(BufferInfo, Path)>) -> Outcome<()> {
+    for (buffer, path) in buffers {
         if let Err(error) = buffer::save(&buffer).await {
             return fail(format!("cannot save {path}: {}", error.message));
         }
@@ -121,6 +126,48 @@ pub async fn check_no_operation(at: &Repository) -> Outcome<()> {
         "git {} is in progress; run `Git continue` or `Git abort` first",
         operation.kind.command()
     ))
+}
+
+/// Saves and stages the files with conflicts, if none has a marker left and the user agrees.
+/// Returns whether it has.
+pub async fn stage_resolved(ctx: Context<'_>, status: &Status) -> Outcome<bool> {
+    let items = status.section(Section::Conflicts);
+    if items.is_empty() || !ctx.call.is_interactive() || question::is_acme() {
+        return Ok(false);
+    }
+
+    let mut unsaved = buffers(ctx.at, true);
+    unsaved.retain(|(_, path)| status.find(Section::Conflicts, path).is_some());
+    let looks_resolved = |item: &Item| {
+        let text = match unsaved.iter().find(|(_, path)| *path == item.path) {
+            Some((buffer, _)) => file::read(buffer),
+            None => (ctx.at.absolute(&item.path)).and_then(|name| files::read(&name)),
+        };
+        // Other conflicts never had markers, so their absence says nothing.
+        let Versions { before, after, .. } = Versions::of(item);
+        let is_clean =
+            |text: String| !text.contains('\0') && conflict::marker_count(text.as_bytes()) == 0;
+        before.is_regular() && after.is_regular() && text.is_ok_and(is_clean)
+    };
+    if !items.iter().all(looks_resolved) {
+        return Ok(false);
+    }
+
+    let path = &items[0].path;
+    let problem = match items.len() - 1 {
+        0 => format!("{path} has no conflict markers, but is not staged"),
+        more => format!("{path} and {more} more have no conflict markers, but are not staged"),
+    };
+    let step = if unsaved.is_empty() {
+        "Stage and continue"
+    } else {
+        "Save, stage and continue"
+    };
+    ctx.confirm(&problem, step).await?;
+
+    save_all(unsaved).await?;
+    staging::move_items(ctx.at, Direction::Stage, items).await?;
+    Ok(true)
 }
 
 pub fn check_resolved(status: &Status) -> Outcome<()> {

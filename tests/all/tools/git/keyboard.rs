@@ -8,6 +8,7 @@ use apex_tests::harness::{Editor, Peer};
 
 use super::lines::KEYS;
 use super::staging::{set_identity, write_hook};
+use super::workflow::{choose, sh, start, wait_output};
 use super::{TO_START, open_trusted, wait_sign};
 use crate::e2e::{PUT, TO_END};
 
@@ -234,4 +235,20 @@ fn an_edit_far_into_a_file_updates_the_marks_around_it_and_keeps_the_others() {
 
     editor.ui.keys(TO_START);
     wait_sign(&editor, "added", Some('+'));
+}
+
+#[test]
+fn continuing_a_merge_offers_to_save_and_stage_what_is_resolved() {
+    let mut editor = start(
+        &["git switch -c topic; echo theirs >a; git commit -am theirs
+        git switch main; echo ours >a; git commit -am ours; git merge topic || :"],
+    );
+    editor.ui.wait_for("[Keep ours]");
+    editor.window(&["exec", "Edit ,c/resolved/"]);
+    editor.ui.wait_for("resolved");
+
+    editor.command("Git continue");
+    choose(&mut editor, "Save, stage and continue", 1);
+    wait_output(&editor, "git log -1 --format=%s", "Merge branch 'topic'");
+    assert_eq!(sh(&editor.home, "git show HEAD:a"), "resolved");
 }
