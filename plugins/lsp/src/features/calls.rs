@@ -136,7 +136,7 @@ async fn browse(context: &Context, direction: Direction) -> Result {
             return Ok(());
         };
         match choice.index.map(|index| rows.get(index as usize)) {
-            Some(None) => return places.keep(call),
+            Some(None) => return places.keep(call).await,
             Some(Some(row)) if choice.alternate => {
                 name.clone_from(&row.function.name);
                 function = Some(row.function.clone());

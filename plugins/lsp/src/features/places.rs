@@ -4,7 +4,7 @@ use std::pin::pin;
 
 use apex_sdk::overlays::{self, Item, Location, Picker};
 use apex_sdk::proposals::Change;
-use apex_sdk::{Call, Error, OverlayEvent, Result, ask, files};
+use apex_sdk::{Call, Error, OverlayEvent, Result, ask, desk, files};
 use futures::future::{Either, select};
 use lsp_types::{Position, Range};
 use ropey::Rope;
@@ -166,7 +166,7 @@ pub async fn present(
     if let OverlayEvent::Picked(choice) = closed.await
         && choice.alternate
     {
-        places?.keep(call)?;
+        places?.keep(call).await?;
     }
     Ok(())
 }
@@ -181,11 +181,17 @@ pub fn fill(picker: u64, generation: u64, places: &Result<Places>) -> Result {
 }
 
 impl Places {
-    /// Shows the list in a window that is named after its command.
-    pub fn keep(&self, call: &Call) -> Result {
+    /// Shows the list in a window that is named after its command, and goes there.
+    pub async fn keep(&self, call: &Call) -> Result {
         let (mut listing, omitted) = self.listing(|path| self.relative(path));
         listing.extend(self.shortfall(omitted).map(|why| why + "\n"));
-        apex_sdk::show_output(&format!("{}/+{}", self.project, call.name()), listing)?;
+        let name = format!("{}/+{}", self.project, call.name());
+        let landed = tasks::decided(apex_sdk::show_output(&name, listing)?).await?;
+
+        // Otherwise the keys that are meant for the list would edit the file.
+        if desk::setting("preset").as_deref() != Some("acme") {
+            tasks::propose(&[Change::Show((landed[0].buffer, "#0".into()))]).await?;
+        }
         report(call, "the list is kept; `NextError` visits each place")
     }
 

@@ -147,8 +147,8 @@ fn keys_walk_up_the_callers_and_open_a_call() {
     editor.ui.keys("\x1b[24;4~");
     editor.ui.wait_for("Keep this list in a window");
     editor.ui.keys("\x1b[B\x1b[B\r");
-    editor.ui.wait_for("“Next problem”");
-    editor.ui.keys("\x1b.\x1b.?");
+    editor.ui.wait_for("“Next problem");
+    editor.ui.keys("\x1b[B\r?");
     wait_text("!t?hree", || other.text());
 }
 

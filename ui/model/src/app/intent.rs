@@ -1,8 +1,9 @@
 //! Requests that one part returns and the dispatcher passes to another.
 
-use apex_commands::exec::Invocation;
+use apex_commands::exec::{self, Invocation};
 use apex_replica::ids::ViewId;
 use apex_replica::model::entry::BufferKind;
+use apex_replica::model::labels;
 use apex_replica::text::Span;
 
 use super::workspace::kind::WindowKind;
@@ -98,7 +99,9 @@ pub(crate) fn focused_edit(ws: &mut Workspace, edit: Edit) -> Result<Option<Inte
             return Ok(Some(Intent::command(view, "Paste")));
         }
         Edit::Paste { .. } if is_acme => Edit::ACME_PASTE,
-        Edit::Newline if !is_acme && is_listing(ws, view) => return Ok(Some(open_entry(ws, view))),
+        Edit::Newline if !is_acme && (is_listing(ws, view) || is_on_listed_place(ws, view)) => {
+            return Ok(Some(open_entry(ws, view)));
+        }
         Edit::Tab if is_acme || !matches!(view, ViewId::Body(_)) => Edit::Type("\t".into()),
         edit => edit,
     };
@@ -119,7 +122,29 @@ pub(crate) fn is_listing(ws: &Workspace, view: ViewId) -> bool {
         .is_some_and(|buffer| buffer.kind() == BufferKind::Directory)
 }
 
-/// Looks up the cursor's line in a directory listing.
+/// Returns whether the cursor is on the location that starts a line in the bottom panel.
+fn is_on_listed_place(ws: &Workspace, view: ViewId) -> bool {
+    let is_in_panel = ws.geometry.panes.shown.panel.map(ViewId::Body) == Some(view);
+    if !is_in_panel || ws.kind(view) != WindowKind::File {
+        return false;
+    }
+
+    let Some((_, buffer, shown)) = ws.text(view) else {
+        return false;
+    };
+    // Labelled lines are there to be edited.
+    if buffer.kind() != BufferKind::Scratch || labels::are_in(buffer) {
+        return false;
+    }
+
+    // In prose, such as a commit's message, Enter must still break the line before a link.
+    let text = buffer.text();
+    exec::link_at(ws.state(), text, shown.dot.q0).is_some_and(|link| {
+        link.q0 == text.line_content(link.q0).q0 && !text.slice(link).contains("://")
+    })
+}
+
+/// Looks up the cursor's line in a directory listing, or its location in output.
 pub(crate) fn open_entry(ws: &mut Workspace, view: ViewId) -> Intent {
     let at = Span::at(ws.aligned_dot(view).q0);
     // Look would prefer a selection, which may be only a part of the name.

@@ -197,6 +197,18 @@ fn jumps_by_look_and_by_tools_are_recorded_and_closed_files_reopen() {
 }
 
 #[test]
+fn enter_on_a_location_in_the_bottom_panel_opens_it() {
+    let mut world = World::new(80, 24);
+    world.disk.insert("/t/g.rs".into(), "one\ntwo\n".into());
+    world.open("/t/f", "|");
+    let (name, text) = ("/t/+Refs".into(), "g.rs:2:1: two\n".into());
+    world.propose(vec![Change::Append { name, text }]);
+
+    world.act(0, "b1 g.rs:2\nkey Home\nkey Enter\nwait 2000\ntype x");
+    assert_eq!(world.text_of("/t/g.rs").unwrap(), "one\nxtwo\n");
+}
+
+#[test]
 fn a_tools_key_cannot_run_a_built_in_or_shell_command() {
     let mut world = World::new(80, 24);
     world.open("/t/f", "a|");
