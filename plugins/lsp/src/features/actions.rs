@@ -42,12 +42,7 @@ pub async fn run(context: &Context) -> Result {
     if actions.is_empty() {
         return failure.map_or_else(|| context.nothing("no quick fix or refactoring here"), Err);
     }
-    actions.sort_by_key(|action| {
-        (
-            action.body["isPreferred"] != true,
-            action.body["kind"] != "quickfix",
-        )
-    });
+    actions.sort_by_key(|action| rank(&action.body));
 
     let is_interactive = context.call.is_interactive();
     let gap = failure.map(|error| format!("incomplete: {}", error.message));
@@ -282,10 +277,36 @@ fn edit_of(server: &Server, action: &Value) -> Result<Option<WorkspaceEdit>> {
     server.parse(&json)
 }
 
+/// Orders the preferred actions first, then fixes, refactorings, and actions on the whole source.
+fn rank(action: &Value) -> (bool, u8) {
+    let kind = action["kind"].as_str().unwrap_or_default();
+    let group = match kind.split('.').next() {
+        Some("quickfix") => 0,
+        Some("refactor" | "") => 1,
+        _ => 2,
+    };
+    (action["isPreferred"] != true, group)
+}
+
 fn kind_in_words(kind: &str) -> &'static str {
     match kind.split('.').next() {
         Some("quickfix") => "fix",
         Some("refactor") => "refactoring",
         _ => "",
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn fixes_come_before_refactorings_and_those_before_source_actions() {
+        let mut kinds = ["source.assembly", "refactor.extract", "quickfix.import"];
+        kinds.sort_by_key(|kind| rank(&json!({"kind": kind})));
+        assert_eq!(
+            kinds,
+            ["quickfix.import", "refactor.extract", "source.assembly"]
+        );
     }
 }

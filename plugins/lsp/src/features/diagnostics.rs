@@ -78,7 +78,7 @@ async fn run(
     let places = list(servers, &first.project, call.is_interactive());
     if places.items.is_empty() && call.is_interactive() {
         absence.map_or_else(|| first.check_ready(), Err)?;
-        let message = gap.map_or("no problems found".into(), |gap| {
+        let message = gap.map_or("no problems found by the language servers".into(), |gap| {
             format!("no problems found yet: {gap}")
         });
         return nothing(call, &message);
