@@ -17,7 +17,9 @@ use apex_replica::model::state::State;
 use apex_replica::model::tool::ToolRole;
 use apex_replica::settings::roles::{self, Site};
 
-pub(crate) use self::arguments::{Answers, ArgumentPrompt, Purpose, setting_key};
+pub(crate) use self::arguments::{
+    Answers, ArgumentPrompt, Purpose, format_on_save_state, setting_key,
+};
 pub(crate) use self::conditions::section;
 use self::of_tools::Declared;
 pub(crate) use self::row::{Row, capitalized};

@@ -4,10 +4,11 @@ use apex_commands::exec;
 use apex_config::actions::{Argument, Row as Listing};
 use apex_replica::ids::ViewId;
 use apex_replica::model::buffer::Buffer;
+use apex_replica::model::bundled_tools::TIDIER;
 use apex_replica::model::format::{Eol, EolCounts, charset_of};
-use apex_replica::settings::BufferSettings;
 use apex_replica::settings::indent::{self, Indent};
 use apex_replica::settings::language::Languages;
+use apex_replica::settings::{BufferSettings, roles};
 use apex_replica::text::charset::Charset;
 
 use super::row::Row;
@@ -102,6 +103,15 @@ pub(crate) fn setting_key(tool: &str, listing: &Listing) -> String {
     format!("tool.{tool}.{}", listing.setting)
 }
 
+/// Returns `on` or `off`. Only `tidy` tells, because a formatter also runs to format on request.
+pub(crate) fn format_on_save_state(ws: &Workspace) -> &'static str {
+    if roles::profile(ws.state().meta(), TIDIER).is_enabled() {
+        "on"
+    } else {
+        "off"
+    }
+}
+
 fn of_built_in(ws: &Workspace, name: &str) -> Option<(Answers, Option<String>)> {
     let state = ws.state();
     let buffer = ws.focused_body().and_then(|view| ws.buffer(view));
@@ -139,7 +149,10 @@ fn of_built_in(ws: &Workspace, name: &str) -> Option<(Answers, Option<String>)> 
             let present = settings.and_then(|settings| settings.language().map(String::from));
             (Answers::Suggested(listed(&names)), present)
         }
-        "FormatOnSave" => (Answers::OneOf(completions()), None),
+        "FormatOnSave" => {
+            let present = format_on_save_state(ws).into();
+            (Answers::OneOf(completions()), Some(present))
+        }
         "Grant" | "Deny" | "Kill" => (Answers::Suggested(completions()), None),
         "AddFolder" | "History" | "Incl" => (Answers::Path, None),
         "ForgetFolder" => (Answers::Suggested(listed(&state.added_folders())), None),

@@ -10,7 +10,9 @@ use apex_replica::protocol::overlay::Item;
 
 use super::list::item;
 use super::sources::{Entries, Target};
-use crate::app::table::{Answers, ArgumentPrompt, Purpose, capitalized, setting_key};
+use crate::app::table::{
+    Answers, ArgumentPrompt, Purpose, capitalized, format_on_save_state, setting_key,
+};
 use crate::app::workspace::Workspace;
 use crate::view::file_row::shortened;
 
@@ -111,15 +113,19 @@ pub(super) fn user_entries(ws: &Workspace) -> Entries {
         (item(listed.label.clone(), listed.detail()), target)
     };
     let settings = of_user(ws).into_iter().map(entry);
-    settings.chain(format_on_save()).collect()
+    settings.chain(format_on_save(ws)).collect()
 }
 
 /// This is a permission of tools and has no key, but people look for it among the settings.
-fn format_on_save() -> Option<(Item, Target)> {
+fn format_on_save(ws: &Workspace) -> Option<(Item, Target)> {
     let command = exec::find("FormatOnSave")?;
     let answers = Answers::OneOf(vec!["on".into(), "off".into()]);
-    let prompt = ArgumentPrompt::for_command(command.label, command.name, answers);
-    let detail = format!("  {:VALUE_WIDTH$} {}.", "", capitalized(command.help));
+    let value = format_on_save_state(ws);
+    let prompt = ArgumentPrompt {
+        present: Some(value.into()),
+        ..ArgumentPrompt::for_command(command.label, command.name, answers)
+    };
+    let detail = format!("= {value:VALUE_WIDTH$} {}.", capitalized(command.help));
     Some((
         item(command.label.into(), detail),
         Target::Ask(prompt.into()),

@@ -186,6 +186,7 @@ fn the_list_of_settings_has_labels_in_columns_and_finds_format_on_save() {
 
     world.type_answer("save");
     assert!(world.screen_has("┌ Format on save ─"));
+    assert!(world.row_with("current").contains("off"));
 }
 
 #[test]
