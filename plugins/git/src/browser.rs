@@ -93,6 +93,8 @@ impl Visit<'_> {
     pub async fn run(&self, window: Kind, name: &str) -> Result {
         match (window, name) {
             (_, "back") => self.back(window).await,
+            (_, "file-before") => self.show_version(true).await,
+            (_, "file-at") => self.show_version(false).await,
             (Kind::Status, _) => self.run_in_status(name).await,
             (Kind::Review, _) => self.run_in_review(name).await,
             (Kind::Log, _) => self.run_in_log(name).await,
@@ -121,7 +123,7 @@ impl Visit<'_> {
     /// Returns whether a command in a side that is a file is the comparison's, and not the file's.
     pub fn takes_from_file(&self, name: &str) -> bool {
         match name {
-            "back" | "seen" | "GitOpen" => true,
+            "back" | "seen" | "file-before" | "file-at" | "GitOpen" => true,
             "Stage" | "StageHunk" | "discard" | "NextHunk" | "PrevHunk" => self.shows_status_row(),
             _ => false,
         }
@@ -325,6 +327,19 @@ impl Visit<'_> {
             _ => Part::of(self.call, &shown.sides.before, place)?,
         };
         self.in_status().act_on_diff(action, &shown, &part).await
+    }
+
+    /// Shows one side of the reviewed file, whole, near the cursor's line.
+    async fn show_version(&self, is_before: bool) -> Result {
+        let row = (self.browser.reviews.of(self.at).ok()).and_then(|review| review.row(self.call));
+        let shown = || self.view.shown().map(|shown| shown.subject.clone());
+        let subject = row.or_else(shown).unwrap_or(Subject::Row(None));
+
+        let line = comparisons::place_of(self.call.call).map_or(0, |place| place.first_line);
+        let focus = Focus::Take(line as usize + 1);
+        self.view
+            .show(self.call, subject.version(is_before)?, focus)
+            .await
     }
 
     /// Returns from a comparison to its panel, or from a panel to the one that led to it.

@@ -38,6 +38,8 @@ pub const STATUS: &[Key] = &[
 pub const REVIEW: &[Key] = &[
     ("m", "Git seen"),
     ("o", "GitOpen"),
+    ("Shift-O", "Git file-before"),
+    ("a", "Git file-at"),
     ("Enter", "Diff"),
     ("q", "Git back"),
     ("d", "Diff"),
@@ -74,7 +76,11 @@ pub const DIFF: &[Key] = &[
     ("m", "Git seen"),
     ("b", "Git show"),
     ("Shift-B", "Git before"),
+    // These keys work only while they are listed, and a listed Enter would promise more.
+    ("o", "GitOpen"),
     ("Enter", "GitOpen"),
+    ("Shift-O", "Git file-before"),
+    ("a", "Git file-at"),
     ("q", "Git back"),
 ];
 

@@ -192,7 +192,9 @@ impl State {
         let (at, _) = locate(call)?;
         let visit = self.browser.visit(call, &at);
         match line.split_once(' ').unwrap_or((line, "")) {
-            ("row" | "click" | "back" | "seen", "") => self.route(call, line).await,
+            ("row" | "click" | "back" | "seen" | "file-before" | "file-at", "") => {
+                self.route(call, line).await
+            }
             ("show" | "before", "") => {
                 self.route(call, line).await?;
 

@@ -1,7 +1,7 @@
 //! What a comparison shows, with its texts, labels and commands.
 
 use apex_sdk::comparisons::{Comparison, Content, Side};
-use apex_sdk::{BufferId, Result, files};
+use apex_sdk::{BufferId, Error, Result, files};
 
 use crate::buffer::Loaded;
 use crate::diff::change::Change;
@@ -28,6 +28,12 @@ pub enum Subject {
         is_on_disk: bool,
         /// Whether it is shown beside a commit message.
         is_staged: bool,
+    },
+    /// One side of such a file, whole.
+    Version {
+        change: Change,
+        labels: [String; 2],
+        is_before: bool,
     },
     /// A text of the review panel, such as a commit's message.
     Note(String),
@@ -56,6 +62,12 @@ impl Shown {
                 sides
             }
             Subject::Note(text) => Ok(plain(text)),
+            Subject::Version {
+                change, is_before, ..
+            } => {
+                let both = Sides::of_change(&at, change).await;
+                both.map(|both| only_side(both, *is_before))
+            }
             Subject::Buffer(id, _) => {
                 let baseline = index::fetch(*id, None).await;
                 baseline.and_then(|it| Sides::of_buffer(*id, &it))
@@ -87,7 +99,10 @@ impl Shown {
             _ if self.sides.form == Form::Note => return &[],
             Subject::Row(Some(item)) => item.section,
             Subject::Buffer(..) => Section::Changed,
-            Subject::Row(None) | Subject::Reviewed { .. } | Subject::Note(_) => return &[],
+            Subject::Row(None)
+            | Subject::Reviewed { .. }
+            | Subject::Version { .. }
+            | Subject::Note(_) => return &[],
         };
         match section {
             Section::Conflicts => &[],
@@ -153,9 +168,34 @@ impl Subject {
         match self {
             Self::Row(item) => item.as_ref().map(|it| &it.path),
             Self::Buffer(_, path) => Some(path),
-            Self::Reviewed { change, .. } => Some(&change.path),
+            Self::Reviewed { change, .. } | Self::Version { change, .. } => Some(&change.path),
             Self::Note(_) => None,
         }
+    }
+
+    /// Returns one side of a reviewed file.
+    pub fn version(&self, is_before: bool) -> Result<Self> {
+        let (Self::Reviewed { change, labels, .. } | Self::Version { change, labels, .. }) = self
+        else {
+            return Err(Error::failed(
+                "this is not a file of a commit; choose one with `Git show` or `Git log`",
+            ));
+        };
+
+        let path = &change.path;
+        if is_before && change.before.is_missing() {
+            return Err(Error::failed(format!(
+                "{path} did not exist before this change"
+            )));
+        }
+        if !is_before && change.after.is_missing() {
+            return Err(Error::failed(format!("this change has deleted {path}")));
+        }
+        Ok(Self::Version {
+            change: change.clone(),
+            labels: labels.clone(),
+            is_before,
+        })
     }
 
     /// Returns what has become of a row of the status panel, if this is one.
@@ -172,13 +212,13 @@ impl Subject {
         match self {
             Self::Row(_) => Some(Kind::Status),
             Self::Buffer(..) => None,
-            Self::Reviewed { .. } | Self::Note(_) => Some(Kind::Review),
+            Self::Reviewed { .. } | Self::Version { .. } | Self::Note(_) => Some(Kind::Review),
         }
     }
 
     fn commands(&self) -> &'static [&'static str] {
         match self {
-            Self::Row(None) => &[],
+            Self::Row(None) | Self::Version { .. } => &[],
             Self::Row(Some(item)) => match item.section {
                 Section::Conflicts => &[],
                 Section::Staged => &["UnstageHunk", "Unstage", "Commit"],
@@ -205,6 +245,12 @@ impl Subject {
             Self::Note(_) => ["message", "message"].map(String::from),
             Self::Buffer(..) => ["staged", file].map(String::from),
             Self::Reviewed { change, labels, .. } => with_modes(labels.clone(), change),
+            Self::Version {
+                labels, is_before, ..
+            } => {
+                let label = &labels[usize::from(!is_before)];
+                [label.clone(), label.clone()]
+            }
             Self::Row(Some(item)) => {
                 let labels = match item.section {
                     Section::Conflicts => ["ours", "theirs"],
@@ -219,8 +265,17 @@ impl Subject {
 
 /// A text that both sides have is drawn plainly, and not as added lines.
 fn plain(text: &str) -> Sides {
-    let mut sides = Sides::note(text);
-    sides.before.clone_from(&sides.after);
+    only_side(Sides::note(text), false)
+}
+
+/// Gives both sides the text of one, so that it is drawn whole.
+fn only_side(mut sides: Sides, is_before: bool) -> Sides {
+    // A note has no old side.
+    if is_before && sides.form != Form::Note {
+        sides.after.clone_from(&sides.before);
+    } else {
+        sides.before.clone_from(&sides.after);
+    }
     sides
 }
 

@@ -99,6 +99,21 @@ fn blame_leads_to_the_commit_and_to_the_line_before_it() {
 }
 
 #[test]
+fn a_file_is_shown_whole_as_it_was_before_a_commit_and_at_it() {
+    let mut editor = start(&[RENAME]);
+    editor.command("Git show HEAD");
+    editor.ui.wait_for("limit = 2");
+
+    editor.command("Git file-before");
+    editor.ui.wait_gone("limit = 2");
+    editor.ui.wait_for("limit = 1");
+
+    editor.command("Git file-at");
+    editor.ui.wait_gone("limit = 1");
+    editor.ui.wait_for("limit = 2");
+}
+
+#[test]
 fn the_commit_of_a_line_is_described_and_closing_it_returns_to_the_line() {
     let mut editor =
         start(&["git commit --amend -m base --author='Al <al@a.org>' --date=@1234520000"]);
