@@ -7,6 +7,8 @@ use crate::test_script::TestScript;
 
 /// The test files that are read in each directory to see how a package writes its tests.
 const SAMPLE_COUNT_MAX: usize = 3;
+/// The bytes of each that are searched. Several runners search a file whenever it is saved.
+const SAMPLE_LEN_MAX: usize = 32 << 10;
 
 /// The runner with the greatest is used.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -134,7 +136,17 @@ fn is_likely(runner: &Runner, path: &str) -> bool {
         tests.take(SAMPLE_COUNT_MAX)
     });
     let mut files = [path.into()].into_iter().chain(others);
-    files.any(|file| has_match(&file, pattern))
+    files.any(|file| disk::read(&file).is_some_and(|text| pattern.0.is_match(sample(&text))))
+}
+
+/// Returns the start of a text. Half a line could match a pattern that the whole line does not.
+fn sample(text: &str) -> &str {
+    if text.len() <= SAMPLE_LEN_MAX {
+        return text;
+    }
+
+    let start = &text[..text.floor_char_boundary(SAMPLE_LEN_MAX)];
+    start.rsplit_once('\n').map_or("", |(lines, _)| lines)
 }
 
 /// Returns whether a source file itself names the runner.
@@ -212,4 +224,17 @@ fn mentions(file: &str, word: &str) -> bool {
         format!("\"{word} "),
     ];
     disk::read(file).is_some_and(|text| forms.iter().any(|form| text.contains(form)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_first_lines_of_a_long_file_are_searched() {
+        let text = "é = 1\n".repeat(SAMPLE_LEN_MAX);
+        assert!(sample(&text).len() <= SAMPLE_LEN_MAX);
+        assert!(sample(&text).ends_with("\né = 1"));
+        assert_eq!(sample("import pytest"), "import pytest");
+    }
 }
