@@ -48,8 +48,11 @@ pub struct Document {
     parser: Parser,
     tree: Option<Tree>,
     embedded: Trees,
-    /// The number of splices since the tree was last used.
+    /// The number of splices since the tree was last used. Once they are too many, only a parse
+    /// resets it, because each edit of the tree visits all the nodes that a backlog has emptied.
     splice_count: usize,
+    /// Whether edits have gone on after there were too many splices, and have not paused yet.
+    is_streaming: bool,
     backlog: Option<Backlog>,
     state: State,
     nesting: Nesting,
@@ -97,6 +100,7 @@ impl Document {
             has_only_longer_words: false,
             embedded: Trees::default(),
             splice_count: 0,
+            is_streaming: false,
             backlog: None,
             state: State::Unparsed,
         }
@@ -116,6 +120,7 @@ impl Document {
             return Ok(());
         }
 
+        self.is_streaming = self.splice_count > SPLICE_COUNT_MAX;
         self.splice_count += edit.splices.len();
         let is_burst = self.splice_count > SPLICE_COUNT_MAX;
         let mut told = Vec::new();
@@ -163,7 +168,9 @@ impl Document {
 
     /// Tells the tree of all edits. Call this before using it.
     fn catch_up(&mut self) {
-        self.splice_count = 0;
+        if self.splice_count <= SPLICE_COUNT_MAX {
+            self.splice_count = 0;
+        }
         if let Some(backlog) = self.backlog.take() {
             let edit = backlog.into_edit(self.mirror.text());
             self.edit_tree(&edit);
@@ -279,6 +286,8 @@ impl Document {
             self.unsettled = Changes::default();
         }
         self.tree = Some(tree);
+        self.splice_count = 0;
+        self.is_streaming = false;
         self.has_only_longer_words = true;
     }
 
@@ -303,8 +312,14 @@ impl Document {
         matches!(last_parsed.state, State::Edited) && last_parsed.has_only_longer_words
     }
 
-    /// Ends the wait of [`Self::can_wait_for_pause`].
+    /// Returns whether edits are arriving in such numbers that no parse would last.
+    pub fn is_streaming(&self) -> bool {
+        self.is_streaming
+    }
+
+    /// Ends the wait of [`Self::can_wait_for_pause`] and of [`Self::is_streaming`].
     pub fn stop_waiting(&mut self) {
+        self.is_streaming = false;
         if !self.can_wait_for_pause() {
             return;
         }

@@ -3,7 +3,7 @@
 //! Work is done at three times, so that typing costs the same in a text of any length:
 //!
 //! 1. An edit parses an excerpt around the viewports, and repaints the changed lines in them.
-//! 2. A short pause does that for the letters that only lengthened a word.
+//! 2. A short pause does that for the letters that only lengthened a word, and for a macro.
 //! 3. A rest ends a burst of edits. It brings their surroundings up to date in the whole tree, and
 //!    in the foldable ranges, which apex has moved through the edits.
 //!
@@ -267,8 +267,10 @@ impl<G: Grammars> Syntax<G> {
         if is_edited {
             wait_for_rest(buffer.length)?;
         }
-        let can_wait = (self.buffers.get(id)).is_some_and(|it| it.can_wait_for_pause());
-        if is_edited && is_covered && can_wait {
+        let can_wait = self.buffers.get(id).is_some_and(|document| {
+            document.is_streaming() || is_covered && document.can_wait_for_pause()
+        });
+        if is_edited && can_wait {
             return timers::set(PAUSE_MS, PAUSE_TIMER);
         }
         if let Some(result) = self.paint_excerpt(&buffer, views) {
