@@ -208,11 +208,13 @@ const TABLE: &[(&str, &[Row])] = &[
             .label("Build", "make, compile, run build task, build project").menu("m", "Code"),
         command("next-error", "Alt-.", "go to the next error or location", "NextError")
             .spare("Alt-F8")
-            .label("Next problem", "next error, next diagnostic, quickfix next")
+            .label("Next problem/item",
+                "next error, next diagnostic, quickfix next, next reference")
             .menu("l n", "List"),
         command("previous-error", "Alt-,", "go to the previous error or location", "PrevError")
             .spare("Shift-F8, Alt-Shift-F8")
-            .label("Previous problem", "previous error, previous diagnostic").menu("l p", "List"),
+            .label("Previous problem/item", "previous error, previous diagnostic")
+            .menu("l p", "List"),
         call("buttons", "Alt-*", "press a tool's button or status text",
             |ui, ws| ui.overlays.dialogs.show_buttons(ws))
             .label("Code lenses and buttons",

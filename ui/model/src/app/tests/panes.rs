@@ -265,7 +265,10 @@ fn a_failed_build_names_the_keys_for_its_errors() {
         let exit = MetaOp::ProcExit { process, code };
         world.authority.node_mut().append_meta(exit).unwrap();
         world.pass(1);
-        assert_eq!(world.screen_has("“Next problem” (Ctrl-K l n)"), code != 0);
+        assert_eq!(
+            world.screen_has("“Next problem/item” (Ctrl-K l n)"),
+            code != 0
+        );
     }
 }
 
