@@ -9,8 +9,8 @@ use apex_sdk::{BufferId, Call, Error, Event, Result, Span, files, panels};
 use crate::blame::Origin;
 use crate::diff::commands::{Action, StatusRequest};
 use crate::diff::part::Part;
-use crate::diff::sides::{self, Sides};
-use crate::diff::subject::Subject;
+use crate::diff::sides;
+use crate::diff::subject::{Shown, Subject};
 use crate::diff::view::{Diffs, Focus, View};
 use crate::panel::{Panel, Selection};
 use crate::path::Path;
@@ -22,7 +22,7 @@ use crate::review::source::{self, Source, Target};
 use crate::review::trace;
 use crate::tracker::Trackers;
 use crate::windows::Kind;
-use crate::{keys, output, paint, tasks};
+use crate::{keys, output, paint, staging, tasks};
 
 #[derive(Default)]
 pub struct Browser {
@@ -301,7 +301,7 @@ impl Visit<'_> {
         let has_hunks = shown.subject.panel() == Some(Kind::Status) || keys::is_button(self.call);
         let action = match (shown.subject.panel(), name) {
             (_, "GitOpen") => {
-                let line = new_line(&shown.sides, &place)?;
+                let line = self.present_line(&shown, &place)?;
                 return self
                     .open(&shown.subject, &format!(":{}-#0", line + 1))
                     .await;
@@ -460,6 +460,22 @@ impl Visit<'_> {
         tasks::propose(&[Change::Open(place)]).await.map(drop)
     }
 
+    /// Returns the line of today's file that is nearest to the cursor, which can be in any version.
+    fn present_line(&self, shown: &Shown, place: &Place) -> Result<usize> {
+        let line = place.first_line as usize;
+        let name = shown.subject.path().map(|path| self.at.absolute(path));
+        // Opening the file will say why it cannot be read.
+        let Some(Ok(present)) = name.map(|name| staging::present_text(&name?)) else {
+            return Ok(line);
+        };
+
+        let seen = match place.is_before {
+            true => shown.sides.before.clone(),
+            false => shown.sides.current_after()?,
+        };
+        nearest_line(&seen, &present, line)
+    }
+
     async fn open(&self, subject: &Subject, address: &str) -> Result {
         let path = subject
             .path()
@@ -492,13 +508,16 @@ pub fn window_of(call: &Call) -> Option<(Kind, Repository)> {
     }
 }
 
-/// Returns the line of the new side that is nearest to the cursor.
-fn new_line(sides: &Sides, place: &Place) -> Result<usize> {
-    let line = place.first_line as usize;
-    let hunks = sides::drawn(&sides.before, &sides.current_after()?)?.hunks;
-    let above = hunks.iter().rfind(|it| it.old.start <= line);
-    Ok(match above.filter(|_| place.is_before) {
-        Some(hunk) if hunk.old.contains(&line) => hunk.new.start,
+/// Returns the line of a new text that is nearest to a line of an old one.
+fn nearest_line(old: &str, new: &str, line: usize) -> Result<usize> {
+    // The work tree can have other line endings than the repository.
+    let [old, new] = [old, new].map(|text| text.replace("\r\n", "\n"));
+    let hunks = sides::drawn(&old, &new)?.hunks;
+    Ok(match hunks.iter().rfind(|it| it.old.start <= line) {
+        Some(hunk) if hunk.old.contains(&line) => {
+            let offset = line - hunk.old.start;
+            hunk.new.start + offset.min(hunk.new.len().saturating_sub(1))
+        }
         Some(hunk) => hunk.new.end + line - hunk.old.end,
         None => line,
     })

@@ -48,10 +48,7 @@ pub fn find<'a>(status: &'a Status, to: Direction, path: &Path) -> Result<&'a It
 pub async fn open(at: &Repository, item: &Item) -> Result {
     let mut place = at.absolute(&item.path)?;
     if item.section == Section::Conflicts {
-        let text = match unsaved().get(&place) {
-            Some(buffer) => file::read(buffer),
-            None => files::read(&place),
-        };
+        let text = present_text(&place);
         if let Some(first) = conflict::find(&text.unwrap_or_default()).first() {
             place += &format!(":#{}", first.start.q0);
         }
@@ -93,6 +90,14 @@ pub fn check_saved<'a>(at: &Repository, items: impl IntoIterator<Item = &'a Item
         }
     }
     Ok(())
+}
+
+/// Returns a file's text, with any unsaved changes.
+pub fn present_text(name: &str) -> Result<String> {
+    match unsaved().get(name) {
+        Some(buffer) => file::read(buffer),
+        None => files::read(name),
+    }
 }
 
 /// Returns the buffers with unsaved changes, by the names of their files.

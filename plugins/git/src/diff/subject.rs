@@ -114,7 +114,7 @@ impl Shown {
     }
 
     pub fn options(&self, at: &Repository, name: &str, line: usize) -> Comparison {
-        let [before, mut after] = self.subject.labels(self.sides.form);
+        let [mut before, mut after] = self.subject.labels(self.sides.form);
         if self.sides.is_resolution {
             after = "on disk".into();
         }
@@ -122,6 +122,11 @@ impl Shown {
             let path = path.to_string();
             after += &format!(": {}", path.rsplit('/').next().unwrap_or_default());
         }
+        // Equal sides with equal labels are drawn as one text.
+        if matches!(self.subject, Subject::Version { .. }) {
+            before.clone_from(&after);
+        }
+
         let content = match self.sides.form {
             Form::Buffer(id) => Content::Buffer(id),
             _ => Content::Text(self.sides.after.clone()),

@@ -114,6 +114,20 @@ fn a_file_is_shown_whole_as_it_was_before_a_commit_and_at_it() {
 }
 
 #[test]
+fn a_line_of_an_old_version_opens_where_it_is_today() {
+    let mut editor = start(&[RENAME, "sed -i '1i one\\ntwo\\nthree' new"]);
+    editor.command("Git show HEAD");
+    editor.ui.wait_for("limit = 2");
+    editor.command("Git file-before");
+    editor.ui.wait_gone("limit = 2");
+    assert_eq!(editor.ui.text().matches("limit = 1").count(), 1);
+
+    editor.ui.keys(&format!("\x1b[1;5H{DOWN}{DOWN}{KEYS}o"));
+    answer(&mut editor, "three", &format!("here {PUT}"));
+    wait_output(&editor, "grep here new", "here 2");
+}
+
+#[test]
 fn the_commit_of_a_line_is_described_and_closing_it_returns_to_the_line() {
     let mut editor =
         start(&["git commit --amend -m base --author='Al <al@a.org>' --date=@1234520000"]);

@@ -38,10 +38,8 @@ pub(crate) fn area(ws: &Workspace) -> Option<Rect> {
 }
 
 fn paint_labels(ws: &Workspace, sides: Sides<'_>, grid: &mut Grid, mut area: Rect) {
-    // A tool shows a plain text, such as a commit's message, as two sides that are the same.
-    let labels = &sides.open.record.description.labels;
-    let is_unchanged = !sides.open.is_loading && sides.differences.changes.is_empty();
-    if is_unchanged && labels[BEFORE] == labels[AFTER] {
+    if sides.open.is_one_text() {
+        let labels = &sides.open.record.description.labels;
         let label = format!(" {} ", ws.relative(&labels[AFTER]));
         grid.words(area, &label, Role::plain(Surface::Tag));
         return;

@@ -198,7 +198,7 @@ impl Comparisons {
         self.shown().map(|open| Pair {
             windows: open.record.windows,
             side: open.side,
-            is_inline: self.is_inline,
+            is_inline: open.is_one_text().then_some(true).or(self.is_inline),
             companion: self.companion,
         })
     }
@@ -285,6 +285,13 @@ impl Open {
             .windows
             .iter()
             .position(|own| Some(*own) == window)
+    }
+
+    /// A tool shows a plain text, such as a commit's message, as two sides that are the same.
+    pub(crate) fn is_one_text(&self) -> bool {
+        let [before, after] = &self.record.description.labels;
+        let is_unchanged = |(_, found): &(_, Differences)| found.changes.is_empty();
+        before == after && !self.is_loading && self.compared.as_ref().is_some_and(is_unchanged)
     }
 
     /// Returns the panel whose rows it steps through.
