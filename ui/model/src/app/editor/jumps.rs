@@ -86,8 +86,12 @@ impl Jumps {
         for mark in marks.filter(|it| changed.contains(&it.buffer())) {
             mark.at.update(ws.node());
         }
-        let is_in_panel = ws.kind(ws.command_view()).is_docked();
-        let Some(now) = Mark::at_cursor(ws).filter(|_| !is_in_panel) else {
+
+        // A panel lists the places to go to, and is not one of them.
+        let is_docked = ws.kind(ws.command_view()).is_docked();
+        let bottom_panel = ws.geometry.panes.shown.panel;
+        let is_place = |mark: &Mark| !is_docked && bottom_panel != Some(mark.window);
+        let Some(now) = Mark::at_cursor(ws).filter(is_place) else {
             return;
         };
         let is_jump = match &self.here {

@@ -197,7 +197,7 @@ fn jumps_by_look_and_by_tools_are_recorded_and_closed_files_reopen() {
 }
 
 #[test]
-fn enter_on_a_location_in_the_bottom_panel_opens_it() {
+fn enter_on_a_location_in_the_bottom_panel_opens_it_and_going_back_skips_the_panel() {
     let mut world = World::new(80, 24);
     world.disk.insert("/t/g.rs".into(), "one\ntwo\n".into());
     world.open("/t/f", "|");
@@ -206,6 +206,9 @@ fn enter_on_a_location_in_the_bottom_panel_opens_it() {
 
     world.act(0, "b1 g.rs:2\nkey Home\nkey Enter\nwait 2000\ntype x");
     assert_eq!(world.text_of("/t/g.rs").unwrap(), "one\nxtwo\n");
+
+    world.act(0, "key Ctrl-O\ntype back");
+    assert_eq!(world.text_of("/t/f").unwrap(), "back");
 }
 
 #[test]
