@@ -5,11 +5,9 @@
 
 use std::collections::BTreeSet;
 
-use apex_sdk::{Call, Error, Result, directories, files, tasks};
+use apex_sdk::{Call, Error, Result, directories, tasks};
 
 use crate::{paths, renaming};
-
-const NOTHING: u32 = 0;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Step {
@@ -60,8 +58,7 @@ pub fn outermost(all: &[String]) -> Vec<String> {
 
 /// Returns the steps that bring some paths into a directory.
 pub fn transfer(sources: &[String], directory: &str, how: Transfer) -> Result<Vec<Step>> {
-    let exists = |path: &str| files::kind(path).is_ok_and(|kind| kind != NOTHING);
-    plan(sources, directory, how, exists)
+    plan(sources, directory, how, paths::exists)
 }
 
 fn plan(

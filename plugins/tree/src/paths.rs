@@ -4,6 +4,13 @@ use std::path::Path;
 
 use apex_sdk::{BufferInfo, Error, Result, WindowId, desk, files, session};
 
+/// The kind of a path at which there is no entry.
+const NOTHING: u32 = 0;
+
+pub fn exists(path: &str) -> bool {
+    files::kind(path).is_ok_and(|kind| kind != NOTHING)
+}
+
 /// Returns the file or directory that a window shows, by the name in its tag.
 pub fn of_window(window: WindowId) -> Option<String> {
     let body = body_of(window)?;

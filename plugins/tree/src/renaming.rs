@@ -37,6 +37,13 @@ pub async fn rename(call: &Call, from: &str, to: &str, printed: &mut BTreeSet<St
     let name = paths::split(from).1;
     let unmoved = |error: Error| Error::failed(format!("{name} was not moved: {}", error.message));
 
+    // A server can take long to prepare a move that would then be refused. On some file systems,
+    // a name that differs only in case is the file's own.
+    if paths::exists(to) && from.to_lowercase() != to.to_lowercase() {
+        let problem = format!("{to} already exists; choose another name");
+        return Err(Error::failed(problem));
+    }
+
     let imports = match call.is_interactive() {
         true => prepare_with_user(call, name, &request).await,
         false => prepare(&request).await,
