@@ -40,7 +40,7 @@ pub async fn run(context: &Context) -> Result {
     let is_all_selected = call.body_selection.range() == (0..context.base.text().len_chars());
     let summary =
         if scope::means_selection(call) && (!is_all_selected || call.arguments() == "selection") {
-            format!("selection: {}", format_selection(context).await?)
+            format!("selection {}", format_selection(context).await?)
         } else {
             format_file(context).await?
         };
@@ -51,7 +51,7 @@ async fn format_file(context: &Context) -> Result<String> {
     let server = file_formatter(context).await?;
     let transaction = begin(server, &context.document, ALL_LINES)?;
     let changes = request(server, &context.document, None).await?;
-    transaction.apply(changes).await
+    apply(server, transaction, changes).await
 }
 
 async fn format_selection(context: &Context) -> Result<String> {
@@ -65,7 +65,17 @@ async fn format_selection(context: &Context) -> Result<String> {
     let transaction = begin(server, document, scope::lines_at(document.buffer, at)?)?;
     let within = with_ranges.map(|_| lines_of(document.current().text(), at));
     let changes = request(server, document, within).await?;
-    transaction.apply(changes).await
+    apply(server, transaction, changes).await
+}
+
+/// Returns a summary that names the server, since a project can have several formatters.
+async fn apply(
+    server: &Server,
+    transaction: Transaction,
+    changes: Vec<DocumentChange>,
+) -> Result<String> {
+    let summary = transaction.apply(changes).await?;
+    Ok(format!("formatted with {}: {summary}", server.config.name))
 }
 
 /// Returns why a document must not be formatted, if that is so.

@@ -3,7 +3,8 @@
 use apex_config::settings;
 use apex_config::settings_file::PROJECT_PATH;
 use apex_replica::model::preset;
-use apex_replica::model::records::Setting;
+use apex_replica::model::records::{Setting, TOOL_PROFILE};
+use apex_replica::model::tool::ToolRole;
 use apex_replica::protocol::request::{DaemonRequest, Request};
 
 use super::intent::Intent;
@@ -56,6 +57,7 @@ pub(crate) fn set(ws: &mut Workspace, key: &str, value: &str) -> Result {
 
 /// Like [`set`], for a choice that was made on the screen. It is also saved for the user.
 pub(crate) fn keep(ws: &mut Workspace, key: &str, value: &str) -> Result {
+    check_tool(ws, key, value)?;
     set(ws, key, value)?;
     if !can_save(ws, key) {
         return Ok(());
@@ -80,6 +82,7 @@ pub(crate) fn keep_for_project(ws: &mut Workspace, root: &str, key: &str, value:
     {
         return fail(warning);
     }
+    check_tool(ws, key, value)?;
     ws.require_full_ui()?;
     ws.require_connection()?;
 
@@ -88,6 +91,18 @@ pub(crate) fn keep_for_project(ws: &mut Workspace, root: &str, key: &str, value:
         _ => format!("{key} = {value} is saved in {PROJECT_PATH}"),
     };
     save(ws, request(Some(root), key, value), confirmation);
+    Ok(())
+}
+
+/// Refuses to give a role to a tool that is not installed, which would have no effect.
+fn check_tool(ws: &Workspace, key: &str, tool: &str) -> Result {
+    let is_role = ToolRole::ALL.iter().any(|role| role.setting() == key);
+    let is_missing = || TOOL_PROFILE.at(tool).get(ws.state().meta()).is_none();
+    if is_role && !tool.is_empty() && is_missing() {
+        return fail(format!(
+            "{tool} is not one of apex's installed tools; `Tools` lists them"
+        ));
+    }
     Ok(())
 }
 

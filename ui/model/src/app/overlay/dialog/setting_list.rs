@@ -7,6 +7,8 @@ use apex_config::actions;
 use apex_config::settings::{self, SETTINGS, Setting};
 use apex_replica::model::records::{self, PROJECT_SETTING, PathDigest, Scope};
 use apex_replica::protocol::overlay::Item;
+use apex_replica::settings::BufferSettings;
+use apex_replica::settings::language::Property;
 
 use super::list::item;
 use super::sources::{Entries, Target};
@@ -95,11 +97,27 @@ pub(super) fn of_user(ws: &Workspace) -> Vec<(Listed, Target)> {
         };
         (Listed::of(ws, setting), target)
     });
-    let of_tools = of_tools(ws).into_iter().map(|listed| {
+    let others = formatter(ws).into_iter().chain(of_tools(ws)).map(|listed| {
         let target = listed.asking();
         (listed, target)
     });
-    own.chain(of_tools).collect()
+    own.chain(others).collect()
+}
+
+/// Returns the setting for the formatter of the focused file's language.
+fn formatter(ws: &Workspace) -> Option<Listed> {
+    let settings = BufferSettings::new(ws.state(), ws.buffer(ws.focused_body()?)?);
+    let language = settings.language()?;
+    let usual = settings.property(Property::Formatter)?;
+    let is_chosen = settings.languages().is_set(language, Property::Formatter);
+
+    Some(Listed::new(
+        &format!("language.{language}.{}", Property::Formatter.key()),
+        &format!("Formatter for {language}"),
+        &format!("The name of a program, such as `{usual}`, in place of the project's own."),
+        Answers::Text,
+        is_chosen.then_some(usual),
+    ))
 }
 
 /// Returns the list of the user's settings. Unlike the palette, it always shows the choices before
@@ -176,19 +194,20 @@ fn of_tools(ws: &Workspace) -> Vec<Listed> {
 /// Returns the settings that a project can have, with its own values where it has them.
 pub(super) fn project_entries(ws: &Workspace, root: &str) -> Entries {
     let id = PathDigest::of(root.trim_end_matches('/'));
-    let is_allowed = |it: &&Setting| settings::refusal_for_project(it.key, true).is_none();
+    let is_allowed = |it: &Listed| settings::refusal_for_project(&it.key, true).is_none();
 
-    let entry = |setting: &Setting| {
-        let mut listed = Listed::of(ws, setting);
-        let own = PROJECT_SETTING.at((id, setting.key)).get(ws.state().meta());
+    let entry = |mut listed: Listed| {
+        let own = PROJECT_SETTING.at((id, &listed.key)).get(ws.state().meta());
         let prompt = &mut listed.prompt;
         prompt.present = own.map(String::from).or(prompt.present.take());
-        prompt.title = format!("{} in this project", setting.label);
+        prompt.title = format!("{} in this project", listed.label);
         prompt.purpose = Purpose::Setting {
-            key: setting.key.into(),
+            key: listed.key.clone(),
             root: Some(root.into()),
         };
-        (item(setting.label.into(), listed.detail()), listed.asking())
+        (item(listed.label.clone(), listed.detail()), listed.asking())
     };
-    SETTINGS.iter().filter(is_allowed).map(entry).collect()
+    let own = SETTINGS.iter().map(|setting| Listed::of(ws, setting));
+    let all = own.chain(formatter(ws));
+    all.filter(is_allowed).map(entry).collect()
 }

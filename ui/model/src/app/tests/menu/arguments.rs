@@ -158,6 +158,20 @@ fn the_lists_of_settings_ask_for_a_value_and_have_those_of_tools() {
 }
 
 #[test]
+fn a_formatter_is_chosen_for_the_language_and_a_role_needs_a_tool() {
+    for keys in [", ,", ", p"] {
+        let mut world = project(100, 24, &["a.py"]);
+        home::set(&mut world.uis[0].app.ws, "/t", "/t");
+        for query in ["Tool for formatting", "formatter"] {
+            world.keys(&format!("Ctrl-K {keys}"));
+            world.type_answer(query);
+            world.type_answer("ruff");
+        }
+        assert_eq!(world.saved_settings(), ["language.python.formatter=ruff"]);
+    }
+}
+
+#[test]
 fn an_empty_answer_removes_a_saved_setting() {
     for keys in [", ,", ", p"] {
         let mut world = equipped(100);
