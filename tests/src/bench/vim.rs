@@ -248,7 +248,7 @@ pub fn run(amount: Amount) -> Result<Table, BenchError> {
         row(
             format!("{name}, {} times, ms", amount.play_count),
             [&all[0], &all[1]],
-            "1.5x",
+            "1x",
         );
     }
     table.remark(format!(

@@ -59,7 +59,7 @@ pub(super) fn measure(
         apex: mib_after(workspace, early_count..late_count)?,
         peer_name: &early_name,
         peer: Some(early_mib),
-        target: Some(1.2),
+        target: Some(1.1),
     });
     Ok(())
 }

@@ -56,7 +56,7 @@ pub(super) fn measure(
         apex: replacing_ms,
         peer_name: "sed",
         peer: Some(sed_ms),
-        target: Some(3.0),
+        target: Some(8.0),
     });
     Ok(())
 }

@@ -64,7 +64,7 @@ pub(super) fn measure(
         Ok::<_, BenchError>(apex_ms)
     };
     compare("a key, in bursts", Pace::Bursts, None)?;
-    let usual_ms = compare("a key, at two a second", Pace::Steady, Some(3.0))?;
+    let usual_ms = compare("a key, at two a second", Pace::Steady, Some(2.0))?;
     workspace.apex.press(SAVE, "Changed 1")?;
 
     workspace.go_to(TypedFile::LONG)?;
