@@ -79,7 +79,7 @@ pub struct Link {
     peer: Preamble,
     frames: Frames,
     chunk: Box<[u8]>,
-    /// What has been read in search of a message to join, and comes next.
+    /// The next message, if it has been read but could not be joined to the previous one.
     ahead: Option<Result<ServerMessage, LinkError>>,
     /// Empty only if nothing waits at all.
     out: VecDeque<u8>,

@@ -126,7 +126,7 @@ enum Deferred {
     Repaint,
 }
 
-/// What an event may have done to the screen.
+/// An event's possible effect on the screen.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Impact {
     /// Nothing, or only what [`App::take_stale`] reports.

@@ -183,7 +183,7 @@ impl Recorder {
                     Some(origin) if origin.author == SERVER => Author::Command,
                     origin => self.author(origin.map_or(entry.attachment, |it| it.author)),
                 };
-                // Vim's `g-` goes back by one command, whoever has carried it out.
+                // Vim's `g-` goes back by one command, even if a tool has carried it out.
                 let is_stepwise = self.has_vim_keys
                     || match author {
                         Author::Tool(_) => false,

@@ -1,10 +1,10 @@
 //! Keeps the buffers in step with the files that git changes.
 
-use apex_sdk::{BufferInfo, Result, files, session};
+use apex_sdk::{BufferInfo, Result, session};
 
 use super::context::{Change, Context, Outcome, Stop, fail};
 use crate::diff::change::Change as Versions;
-use crate::file::{self, File};
+use crate::file::File;
 use crate::operation::Operation;
 use crate::path::Path;
 use crate::recording::{Reach, Risk};
@@ -139,10 +139,9 @@ pub async fn stage_resolved(ctx: Context<'_>, status: &Status) -> Outcome<bool> 
     let mut unsaved = buffers(ctx.at, true);
     unsaved.retain(|(_, path)| status.find(Section::Conflicts, path).is_some());
     let looks_resolved = |item: &Item| {
-        let text = match unsaved.iter().find(|(_, path)| *path == item.path) {
-            Some((buffer, _)) => file::read(buffer),
-            None => (ctx.at.absolute(&item.path)).and_then(|name| files::read(&name)),
-        };
+        let name = ctx.at.absolute(&item.path);
+        let text = name.and_then(|name| staging::present_text(&name));
+
         // Other conflicts never had markers, so their absence says nothing.
         let Versions { before, after, .. } = Versions::of(item);
         let is_clean =

@@ -25,7 +25,7 @@ pub(super) struct Changes {
 
 #[derive(Debug)]
 struct List {
-    /// The oldest first. An anchor would be built anew for each change.
+    /// The oldest first. Anchors would have to be rebuilt for each change.
     places: Vec<u64>,
     revision: Revision,
     /// The place that was visited last, or their number.

@@ -53,7 +53,7 @@ pub(super) struct Reopen {
     name: String,
 }
 
-/// What a client's name for a load without a window has led to.
+/// The result of checking a file that a client has asked to load without a window.
 #[derive(Debug)]
 pub(super) enum Loadable {
     Refused(Reply, ErrorMessage),
