@@ -53,6 +53,10 @@ main(Box(), 1)
     let mut project = Project::python(text);
     project.keys_at(6, &[BREAK, DEBUG]);
     project.see_stop("# stop");
+
+    // The panels open after the stop, and move the code away from under the pointer.
+    project.see("▾ Locals");
+    project.see("main a.py:6");
     for (words, expected) in [
         ("size =", "box.size = 41"),
         ("loud  #", "box.loud = <property"),
