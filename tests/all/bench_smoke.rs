@@ -256,8 +256,8 @@ fn the_attach_bench_comes_leads_and_comes_back() {
 #[test]
 fn an_unknown_bench_is_told_with_those_that_are() {
     let error = run("fly", &mut Vec::new()).unwrap_err().to_string();
-    let known = "edit, scale, snapshot, regexp, latency, keys, static, vim, changes, typists, \
-                 selections, highlight, colours, lsp, terminals, tools, entries, beside, \
+    let known = "edit, scale, snapshot, regexp, latency, round-trip, keys, static, vim, changes, \
+                 typists, selections, highlight, colours, lsp, terminals, tools, entries, beside, \
                  languages, journal, history, timeline, take-back, closing, followers, attach, \
                  open, files, global, reload, link, find, diff, compare, status, tree, idle, \
                  memory, packages, large, scripts, filter, running, recovery, projects, session";

@@ -107,7 +107,7 @@ fn a_click_shows_a_file_and_the_trees_letters_wait_for_a_motion() {
 fn open_buffers_follow_a_renamed_directory_and_nothing_is_overwritten() {
     let mut editor = project(true);
     editor.ui.keys(&format!("typed {TREE}r{CLEAR}next.txt\r"));
-    editor.ui.wait_for("cannot rename");
+    editor.ui.wait_for("next.txt already exists");
     editor.ui.keys(&format!("{HOME}jjr{CLEAR}lib\r"));
     wait_text(&editor, "lib/main.txt", "typed the main file\n");
     let next = editor.home.files().join("lib/next.txt");

@@ -97,7 +97,7 @@ fn a_tool_gets_the_keys_and_rows_of_its_role_without_declaring_them() {
     for (keys, shown) in [
         ("\x10", "Files 2"),
         ("\x0bf", "Files 3"),
-        ("\x0bg", "Mine status"),
+        ("\x0bg", "Show mine status"),
         ("g", "Status 4"),
     ] {
         ui.keys(keys);

@@ -165,7 +165,7 @@ fn a_commit_in_a_rebase_keeps_its_author_date_and_message() {
     }
     run(&editor, "0", "Commit");
     exec_in(&editor, "+Commit", "Edit $a/ not/");
-    refuse(&editor, "0", "Git continue", "a message of yours");
+    refuse(&editor, "0", "Git continue", "unfinished commit message");
     exec_in(&editor, "+Commit", "Commit");
     assert_eq!(run(&editor, "0", "Git continue"), "finished the rebase\n");
     let last = sh(&editor.home, "git log -1 --format='%an %at %B' topic");
