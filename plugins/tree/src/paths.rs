@@ -35,9 +35,9 @@ pub fn project_folders() -> Vec<String> {
     let lines = settings.and_then(|mut settings| settings.remove("project.folders"));
 
     // The root of a folder that was deleted would be that of its parent.
-    let exists = |folder: &&str| matches!(files::kind(folder), Ok(1..));
-    let folders = lines.iter().flat_map(|lines| lines.lines()).filter(exists);
-    Vec::from_iter(folders.filter_map(|folder| files::root(folder).ok()))
+    let folders = lines.iter().flat_map(|lines| lines.lines());
+    let present = folders.filter(|folder| exists(folder));
+    Vec::from_iter(present.filter_map(|folder| files::root(folder).ok()))
 }
 
 fn body_of(window: WindowId) -> Option<BufferInfo> {

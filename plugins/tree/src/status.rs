@@ -189,7 +189,7 @@ impl Status {
     pub fn update(&mut self, root: &str, panel: BufferId) {
         self.is_current = true;
         let may_call = self.service == Service::Wanted && !matches!(self.source, Source::Fallback);
-        let is_repository = matches!(files::kind(&format!("{root}/.git")), Ok(1..));
+        let is_repository = paths::exists(&format!("{root}/.git"));
         if is_repository
             && may_call
             && let Ok(request) = self.call(root, panel)
