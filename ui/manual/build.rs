@@ -3,6 +3,11 @@
 mod table;
 
 fn main() -> std::io::Result<()> {
-    let directories = ["../../docs/guide", "../../docs/tools", "../../docs"];
+    let directories = [
+        "../../docs/guide",
+        "../../docs/tools",
+        "../../docs",
+        "../../docs/tools/reference",
+    ];
     table::write(&directories, ".md", "pages.rs")
 }

@@ -78,16 +78,15 @@ fn keys() -> String {
 }
 
 #[test]
-fn commands_and_keys_are_current() {
+fn commands_are_current() {
     let help = apex_core::exec::help();
     let rows = section(&help, "Built-in commands:").into_iter();
     let commands = table(["Command", "Action"], rows.map(definition));
     check_sections("docs/commands.md", &[("commands", commands)]);
-    check_sections("docs/key-bindings.md", &[("keys", keys())]);
 }
 
 #[test]
-fn the_menu_is_that_of_the_manifests() {
+fn the_keys_are_those_of_the_editor_and_the_manifests() {
     let home = Home::new();
     for tool in &bundled_tools::TOOLS {
         home.install(tool.name);
@@ -98,7 +97,7 @@ fn the_menu_is_that_of_the_manifests() {
         let is_listed = TOOLS_UNLISTED.get(peer.state().meta()).is_none();
         is_listed.then(|| menu_of(peer.state(), &default_keymap()))
     });
-    check_sections("docs/menu.md", &[("menu", menu)]);
+    check_sections("docs/key-bindings.md", &[("keys", keys()), ("menu", menu)]);
 }
 
 #[test]
@@ -247,7 +246,7 @@ fn the_interfaces_are_current() {
         }
     }
     let interfaces = table(["Interface", "Purpose"], rows);
-    check_sections("docs/tool-interface.md", &[("interfaces", interfaces)]);
+    check_sections("docs/tools/reference/tool-interface.md", &[("interfaces", interfaces)]);
 }
 
 #[test]
@@ -257,7 +256,7 @@ fn the_example_manifest_and_key_bindings_are_valid() {
         let (_, example) = page.rsplit_once("```toml\n").unwrap();
         example.split_once("```").unwrap().0.to_owned()
     };
-    let page = read("docs/tool-manifest.md");
+    let page = read("docs/tools/reference/tool-manifest.md");
     let parts = page.split("```toml\n").skip(1);
     let whole: String = parts.map(|it| it.split_once("```").unwrap().0).collect();
     let manifest = Manifest::parse(&whole).unwrap();

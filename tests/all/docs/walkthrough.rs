@@ -171,7 +171,10 @@ macro_rules! guide {
 
             #[test]
             fn every_page_has_a_test() {
-                for file in markdown_files(&root().join("docs").join(stringify!($directory))) {
+                let directory = root().join("docs").join(stringify!($directory));
+                let mut files = markdown_files(&directory);
+                files.retain(|file| file.parent() == Some(&directory));
+                for file in files {
                     let has_test = PAGES.iter().any(|page| file.ends_with(path(page)));
                     assert!(has_test, "{}", file.display());
                 }

@@ -1,4 +1,4 @@
-//! The gateway's limits. `docs/browser-access.md` lists those that users can meet.
+//! The gateway's limits. `docs/browser.md` lists those that users can meet.
 
 use std::time::Duration;
 

@@ -1,4 +1,4 @@
-// `cargo xtask bench web`. docs/performance.md describes the method.
+// `cargo xtask bench web`. docs/internals/performance.md describes the method.
 
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";

@@ -27,7 +27,7 @@ for (const version of ["1.1", "1.0"]) {
     const start = `web start --json --no-open --port ${inner} --url https://localhost:${outer}`;
     const { link } = JSON.parse(await user.apex(...start.split(" "))) as { link: string };
 
-    const manual = readFileSync(join(ROOT, "docs/browser-access.md"), "utf8");
+    const manual = readFileSync(join(ROOT, "docs/browser.md"), "utf8");
     const server = (/```nginx\n(.*?)```/s.exec(manual)?.[1] ?? "")
       .replace(":7070", `:${inner}`)
       .replace("listen 443", `listen 127.0.0.1:${outer}`)

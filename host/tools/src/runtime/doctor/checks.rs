@@ -1,4 +1,4 @@
-//! The JSON of the service `doctor`. `docs/tool-interface.md` describes the keys.
+//! The JSON of the service `doctor`. `docs/tools/reference/tool-interface.md` describes the keys.
 //!
 //! Unknown keys are ignored, so that a tool for a later release still has its checks.
 

@@ -1,4 +1,4 @@
-//! The format of test scripts, which `docs/testing-tools.md` describes.
+//! The format of test scripts, which `docs/tools/reference/testing-tools.md` describes.
 
 use std::io::Read as _;
 use std::path::{Component, Path};
