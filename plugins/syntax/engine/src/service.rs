@@ -1,4 +1,4 @@
-//! The services `syntax.node` and `syntax.nodes`, which `docs/languages.md` describes.
+//! The services `syntax.node` and `syntax.nodes`. See `docs/tools/reference/services.md`.
 
 use std::ops::Range;
 

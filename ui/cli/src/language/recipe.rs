@@ -1,5 +1,5 @@
 //! A recipe: where a grammar comes from, its queries, licence and sample.
-//! `docs/languages.md` describes the format.
+//! `docs/tools/reference/writing-packages.md` describes the format.
 
 use std::path::{Path, PathBuf};
 

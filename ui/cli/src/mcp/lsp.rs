@@ -1,4 +1,5 @@
-//! Runs commands of the tool that has the role `code`. `docs/language-servers.md` has the queries.
+//! Runs commands of the tool that has the role `code`.
+//! `docs/tools/reference/services.md` has the queries.
 
 use std::collections::BTreeSet;
 
