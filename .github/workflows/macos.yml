@@ -1,4 +1,4 @@
-# Builds apex and runs its tests on a Mac. This workflow has never run: see docs/guide/installation.md.
+# Builds apex and runs its tests on a Mac. This workflow has never run: see docs/internals/build.md.
 name: macOS
 on: workflow_dispatch
 permissions:
