@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import type { Locator } from "playwright-core";
 import { checkAccessibility } from "./accessibility.ts";
-import { button, command, rightClick, settle } from "./gestures.ts";
+import { button, command, type Position, rightClick, settle } from "./gestures.ts";
 import { scenario, type Tab, until } from "./harness.ts";
 
 /** Waits until a screen reader is on the row or item with a name, and returns that. */
@@ -17,14 +17,54 @@ async function announced({ page }: Tab, name: string): Promise<Locator> {
   return page.locator(`#${id}`);
 }
 
-async function drag(tab: Tab, handle: Locator, right: number, down: number): Promise<void> {
-  const { mouse } = tab.page;
+/** Holds the mouse's button during `move`, which starts from the middle of a handle. */
+async function drag(
+  { page }: Tab,
+  handle: Locator,
+  move: (start: Position) => Promise<void>,
+): Promise<void> {
   const box = await until("a handle", () => handle.boundingBox());
-  const [x, y] = [box.x + box.width / 2, box.y + box.height / 2];
-  await mouse.move(x, y);
-  await mouse.down();
-  await mouse.move(x + right, y + down, { steps: 3 });
-  await mouse.up();
+  const start = { x: box.x + box.width / 2, y: box.y + box.height / 2 };
+  await page.mouse.move(start.x, start.y);
+  await page.mouse.down();
+  await move(start);
+  await page.mouse.up();
+}
+
+/** Stops the page's timers. Returns a function that fires those which are pending. */
+async function holdTimers({ page }: Tab): Promise<() => Promise<void>> {
+  const fire = await page.evaluateHandle(() => {
+    const pending = new Map<number, () => void>();
+    let id = 0;
+    Object.assign(window, {
+      setTimeout(act: (...values: unknown[]) => void, _delayMs: number, ...values: unknown[]) {
+        pending.set(--id, () => act(...values));
+        return id;
+      },
+      clearTimeout: (id: number) => pending.delete(id),
+    });
+    return () => {
+      for (const [id, act] of [...pending]) if (pending.delete(id)) act();
+    };
+  });
+  return () => fire.evaluate((fire) => fire());
+}
+
+/** Keeps the page's reports from the model during `act`, as if the model were busy. */
+async function whileBusy({ page }: Tab, act: () => Promise<void>): Promise<void> {
+  const release = await page.evaluateHandle(() => {
+    const post = Reflect.get(Worker.prototype, "postMessage");
+    const held: (() => unknown)[] = [];
+    Worker.prototype.postMessage = function (...message: unknown[]) {
+      held.push(() => Reflect.apply(post, this, message));
+    };
+    return () => {
+      Worker.prototype.postMessage = post;
+      for (const send of held) send();
+    };
+  });
+  await act();
+  await release.evaluate((release) => release());
 }
 
 scenario("a screen reader follows the keys in a tree, a menu and a picker", async (user) => {
@@ -104,16 +144,35 @@ scenario("dividers and scroll bars follow the mouse", async (user) => {
   await user.addTool("tree");
   const tab = await user.open("long");
   const { page } = tab;
+  const fireTimers = await holdTimers(tab);
   await page.locator(".scroll-bar").click({ position: { x: 2, y: 400 } });
   await tab.waitUntilGone("line 0.");
-  await drag(tab, page.locator(".thumb"), 0, 700);
-  await tab.waitFor("line 899.");
+  // The click on the track has ended, and must not repeat during the next press.
+  await drag(tab, page.locator(".thumb"), async ({ x, y }) => {
+    await page.mouse.move(x, y + 700, { steps: 3 });
+    await tab.waitFor("line 899.");
+    await fireTimers();
+  });
 
   await button(page, "File tree").click();
   const width = () => page.getByRole("tree").evaluate((it) => it.clientWidth);
   const before = await width();
-  await drag(tab, page.getByRole("separator"), 200, 0);
-  await until("a wider tree", async () => Math.abs((await width()) - before - 200) < 20);
+  assert.match(await tab.text(), /line 899\./);
+  const divider = page.getByRole("separator");
+  await drag(tab, divider, ({ x, y }) => page.mouse.move(x + 200, y, { steps: 3 }));
+  const isWider = async () => Math.abs((await width()) - before - 200) < 20;
+  await until("a wider tree", isWider);
+
+  // The pointer returns before any frame has shown that it left.
+  await whileBusy(tab, () =>
+    drag(tab, divider, async ({ x, y }) => {
+      await page.mouse.move(x + 200, y);
+      await page.mouse.move(x, y);
+    }),
+  );
+  await tab.press("F8");
+  await page.locator(".field").waitFor();
+  assert.ok(await isWider());
 });
 
 scenario("clicks and keys keep their order on a slow link, and work offline", async (user) => {

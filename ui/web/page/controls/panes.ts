@@ -5,7 +5,7 @@ import { showButtons } from "./buttons";
 import { showGroups } from "./groups";
 import { ListView } from "./list";
 import { type Gesture, type Parts, WHOLE } from "./parts";
-import { bind, PANES, pressed, watchDrags } from "./presses";
+import { bind, type Drag, PANES, pressed, watchDrags } from "./presses";
 import { add, type Context, isOutdated, place, styled, type View } from "./view";
 
 /** A held press on a scroll bar's track pages on after this delay, at this interval. */
@@ -68,25 +68,35 @@ export function scrollBar({ screen, report }: Context): View<Parts["scrollBar"]>
   const thumb = add(box, "div", "thumb");
   let part: Parts["scrollBar"] | undefined;
   const send = (gesture: Gesture) => part && report(pressed(part.control, gesture));
-  const page = (y: number, delayMs: number) => {
-    const { top, bottom } = thumb.getBoundingClientRect();
-    if (!box.isConnected || (y >= top && y <= bottom)) return;
-    send({ page: y > bottom });
-    setTimeout(() => box.matches(".dragged") && page(y, REPEAT_INTERVAL_MS), delayMs);
+
+  /** Pages towards the pointer until the thumb has reached it. */
+  const holdTrack = ({ clientY }: PointerEvent): Drag => {
+    const isDown = clientY > thumb.getBoundingClientRect().top;
+    let timer = 0;
+    const page = (delayMs: number) => {
+      const { top, bottom } = thumb.getBoundingClientRect();
+      const hasArrived = isDown ? bottom >= clientY : top <= clientY;
+      if (hasArrived || !box.isConnected) return;
+      send({ page: isDown });
+      timer = window.setTimeout(page, delayMs, REPEAT_INTERVAL_MS);
+    };
+    page(REPEAT_DELAY_MS);
+    return { end: () => clearTimeout(timer) };
   };
-  watchDrags(box, (start) => {
-    if (start.target !== thumb) {
-      page(start.clientY, REPEAT_DELAY_MS);
-      return () => undefined;
-    }
+
+  const holdThumb = (start: PointerEvent): Drag => {
     const [first = 0, last = 0] = part?.thumb ?? [];
     const room = Math.max(box.clientHeight - thumb.offsetHeight, 1);
     const from = thumb.offsetTop / room;
-    return ({ clientY }) => {
-      const fraction = Math.max(from + (clientY - start.clientY) / room, 0);
-      send({ to: fraction >= 1 ? WHOLE : Math.round(fraction * (WHOLE - last + first)) });
+    return {
+      move({ clientY }) {
+        const fraction = Math.max(from + (clientY - start.clientY) / room, 0);
+        send({ to: fraction >= 1 ? WHOLE : Math.round(fraction * (WHOLE - last + first)) });
+      },
     };
-  });
+  };
+
+  watchDrags(box, (start) => (start.target === thumb ? holdThumb(start) : holdTrack(start)));
   return {
     show(shown) {
       part = shown;
@@ -117,10 +127,20 @@ export function divider({ screen, report }: Context): View<Parts["divider"]> {
   let part: Parts["divider"] | undefined;
   const position = () => (part?.isVertical ? part.area.x : part?.area.y) ?? 0;
   const moveTo = (cell: number) => {
-    const to = Math.min(Math.max(Math.round(cell), 0), WHOLE);
-    if (part?.control && to !== position()) report(pressed(part.control, { to }));
+    const to = Math.min(Math.max(cell, 0), WHOLE);
+    if (part?.control) report(pressed(part.control, { to }));
   };
-  watchDrags(handle, () => (event) => moveTo(screen.locate(event)[part?.isVertical ? "x" : "y"]));
+  watchDrags(handle, () => {
+    // The part may not show the last step yet, so it cannot say whether the next is needed.
+    let requested = position();
+    return {
+      move(event) {
+        const cell = Math.round(screen.locate(event)[part?.isVertical ? "x" : "y"]);
+        if (cell !== requested) moveTo(cell);
+        requested = cell;
+      },
+    };
+  });
   handle.addEventListener("keydown", (event) => {
     if (!event.key.startsWith("Arrow")) return;
     event.stopPropagation();

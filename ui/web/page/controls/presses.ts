@@ -176,20 +176,27 @@ export class Presses {
   }
 }
 
-/** Calls `begin` at each press on an element, and what that returns while the pointer drags. */
-export function watchDrags(
-  element: HTMLElement,
-  begin: (start: PointerEvent) => ((event: PointerEvent) => void) | undefined,
-): void {
+/** What one press does until it is released. Nothing of it may outlast the press. */
+export interface Drag {
+  move?: (event: PointerEvent) => void;
+  end?: () => void;
+}
+
+/** Calls `begin` at each press on an element, and follows the pointer with what that returns. */
+export function watchDrags(element: HTMLElement, begin: (start: PointerEvent) => Drag): void {
+  let drag: Drag | undefined;
   element.addEventListener("pointerdown", (start) => {
-    const onMove = start.button === 0 ? begin(start) : undefined;
-    if (!onMove) return;
+    if (start.button !== 0) return;
+    // A second finger takes over from the first.
+    drag?.end?.();
+    drag = begin(start);
     element.setPointerCapture(start.pointerId);
     element.classList.add("dragged");
-    element.onpointermove = onMove;
   });
+  element.addEventListener("pointermove", (event) => drag?.move?.(event));
   element.addEventListener("lostpointercapture", () => {
     element.classList.remove("dragged");
-    element.onpointermove = null;
+    drag?.end?.();
+    drag = undefined;
   });
 }
