@@ -20,7 +20,12 @@ export function create<Tag extends keyof HTMLElementTagNameMap>(
 
 /** Sets an element's text unless it has that text, which a screen reader would read again. */
 export function setText(target: Element, text: string): void {
-  if (target.textContent !== text) target.textContent = text;
+  if (target.textContent === text) return;
+
+  // Unlike a new node, a changed one keeps its style and its box.
+  const node = target.firstChild;
+  if (text && node instanceof Text && !node.nextSibling) node.data = text;
+  else target.textContent = text;
 }
 
 /** Sets or removes an attribute, unless it has that value. */

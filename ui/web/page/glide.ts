@@ -112,7 +112,8 @@ export class Glide {
     const blank: Run = [" ".repeat(width), width, 0, true];
     const rows = contents.rows.map((runs, index) => {
       if (index < y || index >= y + height) return runs;
-      return [...slice(runs, 0, x), blank, ...slice(runs, x + width, Infinity)];
+      const [left, right] = [slice(runs, 0, x), slice(runs, x + width, Infinity)];
+      return left.every(isBlank) && right.every(isBlank) ? [] : [...left, blank, ...right];
     });
     this.surround.show(rows, painter);
     // A clipping path with a hole would make the compositor mask the whole screen in each frame.
@@ -129,6 +130,11 @@ export class Glide {
 /** Returns the cells that scroll: the body without its scroll bar. */
 function areaOf({ body }: Region): Area {
   return { ...body, x: body.x + 1, width: body.width - 1 };
+}
+
+/** Returns whether a run shows only the page's background. */
+function isBlank([text, , style]: Run): boolean {
+  return style === 0 && text.trim() === "";
 }
 
 /** Returns by how many rows `lower` shows the same text further down, if it does. */

@@ -1,4 +1,4 @@
-// Draws a run with as few elements as keep each character in its cells.
+// Divides a run into as few elements as keep each character in its cells.
 
 import { boxLayers } from "./boxes";
 import type { CellSize } from "./cells";
@@ -13,6 +13,16 @@ const SEPARATE = /(?=\p{L})[\p{sc=Latn}\p{sc=Grek}\p{sc=Cyrl}\p{sc=Han}ぁ-ヾ�
 const STRETCHED = "─━▀▁▂▃▄▅▆▇█░▒▓";
 const FACES = ["", "bold", "italic", "italic bold"];
 
+/** What one element shows. */
+export interface Piece {
+  text: string;
+  className: string;
+  /** These are CSS values, which only a box has. */
+  width?: string;
+  spacing?: string;
+  layers?: string;
+}
+
 /** Serves one font and one size of cell. */
 export class RunPainter {
   private readonly advances = new Map<string, number>();
@@ -25,19 +35,17 @@ export class RunPainter {
 
   constructor(private readonly cell: CellSize) {}
 
-  paint([text, cells, style, isSeries]: Run): HTMLElement[] {
-    if (ASCII.test(text)) return [create("span", text, styleClass(style))];
+  paint([text, cells, style, isSeries]: Run): Piece[] {
+    if (ASCII.test(text)) return [{ text, className: styleClass(style) }];
     if (!isSeries) return [this.box(text, cells, style)];
     const step = cells / text.length;
     return this.split(text).map((piece) => {
       const advance = this.advance(piece.charAt(0));
       if (step === 1 && advance === this.advance("M")) {
-        return create("span", piece, styleClass(style));
+        return { text: piece, className: styleClass(style) };
       }
       const box = this.box(piece, piece.length * step, style);
-      if (piece.length > 1 && advance > 0) {
-        box.style.letterSpacing = px(step * this.cell.width - advance);
-      }
+      if (piece.length > 1 && advance > 0) box.spacing = px(step * this.cell.width - advance);
       return box;
     });
   }
@@ -69,15 +77,10 @@ export class RunPainter {
   }
 
   /** A box has a fixed width, so its glyphs cannot move the rest of the row. */
-  private box(text: string, cells: number, style: number): HTMLElement {
+  private box(text: string, cells: number, style: number): Piece {
     const size = { ...this.cell, width: cells * this.cell.width };
     const layers = boxLayers(text.charAt(0), size);
-    const box = create("span", text, `${styleClass(style)} glyph${layers && " drawn"}`);
-    if (layers) {
-      box.style.background = layers;
-      box.style.removeProperty("background-color");
-    }
-    box.style.width = px(size.width);
-    return box;
+    const className = `${styleClass(style)} glyph${layers && " drawn"}`;
+    return { text, className, width: px(size.width), layers };
   }
 }

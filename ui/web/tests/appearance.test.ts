@@ -71,4 +71,16 @@ scenario("scrolling slides the rows without copying them", async (user) => {
   await device.send("Animation.setPlaybackRate", { playbackRate: 1 });
   await tab.page.locator("#surround").waitFor({ state: "hidden" });
   assert.ok((await find(tab, "line 20.")).y < before.y - 100);
+
+  // Scrolling back, typing and paging use the same elements again.
+  const rows = await tab.page.evaluateHandle(() => [...document.querySelectorAll("#screen > *")]);
+  await tab.page.mouse.wheel(0, -120);
+  await tab.waitFor("line 0.");
+  await tab.type("x");
+  await tab.waitFor("xline 0.");
+  const numbers = [...(await tab.text()).matchAll(/line (\d+)\./g)].map(([, it]) => Number(it));
+  assert.deepEqual(numbers, [...numbers.keys()]);
+  await tab.press("PageDown");
+  await tab.waitUntilGone("line 0.");
+  assert.ok(await rows.evaluate((rows) => rows.every((row) => row.isConnected)));
 });

@@ -1,6 +1,6 @@
 // Rows of buttons, tabs and menu items. Each keeps its element, so that a click survives a frame.
 
-import { create } from "../dom";
+import { create, setText } from "../dom";
 import type { Button } from "./parts";
 import { bind } from "./presses";
 import { icon, isOutdated, keyCap } from "./view";
@@ -14,6 +14,8 @@ const KINDS = {
 } as const;
 
 let serial = 0;
+/** What each button shows beside its text. */
+const shapes = new WeakMap<Element, string>();
 
 /** Keeps the current tab in view, when it changes and when its row shrinks. */
 const tabWatcher = new ResizeObserver((entries) => {
@@ -55,7 +57,7 @@ export function showButtons(
 }
 
 function fill(element: HTMLElement, button: Button, kind: keyof typeof KINDS): void {
-  const { control, label, text, key, isCurrent, isModified, canClose } = button;
+  const { control, label, key, isCurrent, isModified, canClose } = button;
   const { role, state } = KINDS[kind];
   const isTab = kind === "tab";
   const dragGroup = isTab && canClose ? "tabs" : undefined;
@@ -68,6 +70,17 @@ function fill(element: HTMLElement, button: Button, kind: keyof typeof KINDS): v
   element.classList.toggle("current", isCurrent);
   element.classList.toggle("modified", isModified);
   element.title = kind === "item" ? "" : key ? `${label} (${key})` : label;
+  showContents(element, button, isTab);
+}
+
+/** The cursor's position changes with each key, so a new text alone replaces no element. */
+function showContents(element: HTMLElement, button: Button, isTab: boolean): void {
+  const { text, key, isModified, canClose } = button;
+  const words = element.querySelector(".label");
+  const shape = JSON.stringify([button.icon, key]);
+  if (words && text && !isTab && shapes.get(element) === shape) return setText(words, text);
+
+  shapes.set(element, shape);
   const children = [];
   if (button.icon) children.push(icon(button.icon));
   if (text) children.push(create("span", text, "label"));
