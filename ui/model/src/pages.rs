@@ -46,7 +46,10 @@ mod tests {
         let mut pages: Vec<(&str, &str)> = Vec::new();
         let docs = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs");
         let list = |directory| fs::read_dir(format!("{docs}/{directory}")).unwrap();
-        for entry in ["guide", "tools", ""].into_iter().flat_map(list) {
+        for entry in ["guide", "tools", "tools/reference", ""]
+            .into_iter()
+            .flat_map(list)
+        {
             let entry = entry.unwrap();
             let file = entry.file_name().into_string().unwrap().leak();
             if let Some(name) = file.strip_suffix(".md")

@@ -17,7 +17,7 @@ const ALIASES: &[(&str, &str)] = &[
     ("file-tree", "screen#the-file-tree"),
     ("finding", "search-and-replace#project-search"),
     ("formatting", "languages#formatting"),
-    ("guide", "README#guide"),
+    ("guide", "README#for-users"),
     ("index", "README"),
     ("language-packages", "languages#language-packages"),
     ("macros", "editing#macros"),
