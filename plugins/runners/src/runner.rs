@@ -1,4 +1,5 @@
-//! The definition of a runner, as in `runners.toml`. `docs/builds-and-tests.md` describes the keys.
+//! The definition of a runner, as in `runners.toml`.
+//! `docs/tools/reference/program-tables.md` describes the keys.
 
 use std::collections::BTreeMap;
 

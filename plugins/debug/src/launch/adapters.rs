@@ -1,4 +1,4 @@
-//! The table of debug adapters. `docs/debugging.md` describes the keys.
+//! The table of debug adapters. `docs/tools/reference/program-tables.md` describes the keys.
 
 use apex_sdk::{Error, Level, Result, config, desk, log};
 use serde::Deserialize;
