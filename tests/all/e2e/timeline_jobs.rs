@@ -52,7 +52,7 @@ fn interrupt(home: &Home, daemon: Daemon, id: &str, mut is_due: impl FnMut() -> 
         .unwrap();
     let patience = Patience::new();
     while !is_due() && undo.try_wait().unwrap().is_none() {
-        patience.check_without_pause(|| "the take-back does not end".into());
+        patience.check_briefly(|| "the take-back does not end".into());
     }
 
     // Otherwise a command that has yet to connect would start another daemon.

@@ -412,7 +412,7 @@ fn finishing_a_tools_edits_names_the_file_whose_lines_were_not_stored() {
     ));
     let patience = Patience::new();
     while fs::read(&paths[0]).unwrap() == b"old\n" {
-        patience.check_without_pause(|| home.ok(&["tool", "log", "probe"]));
+        patience.check_briefly(|| home.ok(&["tool", "log", "probe"]));
     }
     drop(daemon);
     let _daemon = home.daemon();

@@ -33,6 +33,7 @@ const PROGRAMS: &str = "mocks";
 /// How long nothing may happen before a test has failed.
 pub const PATIENCE: Duration = Duration::from_secs(60);
 /// The bounds of the pause between two attempts.
+const PAUSE_BRIEF: Duration = Duration::from_millis(1);
 const PAUSE_MIN: Duration = Duration::from_millis(5);
 const PAUSE_MAX: Duration = Duration::from_millis(100);
 const COMPONENT_CACHE: &str = "cache/apex/components";
@@ -577,6 +578,14 @@ impl Patience {
     pub fn check(&self, why: impl FnOnce() -> String) {
         self.check_without_pause(why);
         std::thread::sleep((self.0.elapsed() / 8).clamp(PAUSE_MIN, PAUSE_MAX));
+    }
+
+    /// Like [`Self::check`], for a cheap attempt that must catch a job before it ends.
+    #[track_caller]
+    #[expect(clippy::disallowed_methods, reason = "leaves the CPU to the programs")]
+    pub fn check_briefly(&self, why: impl FnOnce() -> String) {
+        self.check_without_pause(why);
+        std::thread::sleep(PAUSE_BRIEF);
     }
 
     /// Like [`Self::check`], for a loop that blocks by itself.
