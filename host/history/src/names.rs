@@ -127,7 +127,8 @@ pub fn follow_links(path: &Path) -> Option<PathBuf> {
     None
 }
 
-fn resolve(path: &Path) -> Option<PathBuf> {
+/// Like [`canonical`], but returns none if it gives up, as on a loop of links.
+pub fn resolve(path: &Path) -> Option<PathBuf> {
     let mut existing = path.to_owned();
     let mut missing = Vec::new();
     // Bounded, because links can change while they are followed.

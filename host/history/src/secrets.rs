@@ -3,11 +3,14 @@
 //! The user's patterns decide first. Any other file is secret if it has one of the usual names or
 //! holds a private key, unless git tracks it: then it is no secret to anyone who has the project.
 
+use std::collections::BTreeMap;
 use std::fs::File;
 use std::io::Read as _;
 use std::path::Path;
+use std::sync::LazyLock;
 
 use apex_config::history::{SECRET_EXAMPLES, SECRET_NAMES};
+use apex_sys::case;
 
 use crate::names::{matches_any_spelling, name_of};
 use crate::patterns::Patterns;
@@ -19,7 +22,7 @@ const KEY_LINES: [&str; 3] = [
     "client-key-data:",
 ];
 /// How far into a file a key is looked for. Certificates often come first.
-const HEAD_LEN: usize = 8192;
+pub(crate) const HEAD_LEN: usize = 8192;
 
 /// Returns whether git tracks the file at a path without links.
 pub type IsTracked = fn(&Path) -> bool;
@@ -78,10 +81,42 @@ impl PartialEq for Secrets {
 
 impl Eq for Secrets {}
 
+/// A list of wildcards, sorted so that most names meet few of them.
+struct Names {
+    /// By the character with which a name must end, in lower case.
+    by_end: BTreeMap<char, Vec<&'static str>>,
+    others: Vec<&'static str>,
+}
+
+impl Names {
+    fn new(list: &'static str) -> Self {
+        let (mut by_end, mut others) = (BTreeMap::<_, Vec<_>>::new(), Vec::new());
+        for pattern in list.split(' ') {
+            match pattern.chars().next_back() {
+                Some('*' | '?') | None => others.push(pattern),
+                Some(end) => by_end
+                    .entry(end.to_ascii_lowercase())
+                    .or_default()
+                    .push(pattern),
+            }
+        }
+        Self { by_end, others }
+    }
+
+    fn covers(&self, name: &str) -> bool {
+        let end = case::fold(name).chars().next_back();
+        let alike = end.and_then(|end| self.by_end.get(&end));
+        let mut patterns = alike.into_iter().flatten().chain(&self.others);
+        patterns.any(|pattern| matches_any_spelling(pattern, name))
+    }
+}
+
 fn has_usual_name(path: &Path) -> bool {
+    static SECRET: LazyLock<Names> = LazyLock::new(|| Names::new(SECRET_NAMES));
+    static EXAMPLES: LazyLock<Names> = LazyLock::new(|| Names::new(SECRET_EXAMPLES));
+
     let name = name_of(path);
-    let is_in = |all: &str| all.split(' ').any(|it| matches_any_spelling(it, &name));
-    is_in(SECRET_NAMES) && !is_in(SECRET_EXAMPLES)
+    SECRET.covers(&name) && !EXAMPLES.covers(&name)
 }
 
 /// Returns the start of a regular file, or nothing. Opening a pipe could block for good.
@@ -97,7 +132,9 @@ pub fn head(path: &Path) -> Vec<u8> {
 
 /// A program that only mentions a key's header has it in quotes, and not at the start of a line.
 fn holds_key(contents: &[u8]) -> bool {
-    let head = String::from_utf8_lossy(&contents[..contents.len().min(HEAD_LEN)]);
+    let head = &contents[..contents.len().min(HEAD_LEN)];
+    // Checking that text is valid is much quicker than repairing it.
+    let head = str::from_utf8(head).map_or_else(|_| String::from_utf8_lossy(head), Into::into);
     let head = head.trim_start_matches('\u{feff}');
     let is_key_line = |line: &str| {
         let is_armoured = line.starts_with("-----BEGIN ") && line.contains(" PRIVATE KEY");

@@ -10,7 +10,7 @@ use std::path::{Component, Path, PathBuf};
 
 use unicode_normalization::UnicodeNormalization as _;
 
-use crate::layer::IS_PORTABLE;
+use crate::layer::{self, IS_PORTABLE};
 
 /// Returns the same text for all spellings that such a file system takes for one name.
 #[must_use]
@@ -44,6 +44,10 @@ pub fn stored(path: PathBuf) -> PathBuf {
 /// # Errors
 /// The path does not exist or cannot be reached.
 pub fn canonicalize(path: &Path) -> io::Result<PathBuf> {
+    if is_normal(path) && layer::is_known_without_links(path) {
+        return Ok(path.into());
+    }
+
     let real = path.canonicalize()?;
     // Apple's `realpath` already asks the file system for each name.
     Ok(if cfg!(target_os = "macos") {
@@ -51,6 +55,15 @@ pub fn canonicalize(path: &Path) -> io::Result<PathBuf> {
     } else {
         stored(real)
     })
+}
+
+/// Returns whether a path is absolute, and has no `.`, `..` or needless slash.
+fn is_normal(path: &Path) -> bool {
+    let [b'/', rest @ ..] = path.as_os_str().as_encoded_bytes() else {
+        return false;
+    };
+    let mut parts = rest.split(|byte| *byte == b'/');
+    parts.all(|part| !matches!(part, b"" | b"." | b".."))
 }
 
 /// Returns the entry to which a name leads, if that is spelled differently.
@@ -78,6 +91,21 @@ fn other_spelling(directory: &Path, name: &OsStr) -> Option<OsString> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::testing::TempDir;
+
+    #[test]
+    fn every_spelling_of_a_path_has_the_canonical_form_that_the_system_gives() {
+        let temp = TempDir::new();
+        std::fs::create_dir_all(temp.join("a/b")).unwrap();
+        std::os::unix::fs::symlink("a", temp.join("link")).unwrap();
+
+        for name in "a/b a/b/ a//b a/./b a/b/.. a/. link link/b a/missing".split(' ') {
+            let path = temp.join(name);
+            let [ours, expected] = [canonicalize(&path), path.canonicalize()]
+                .map(|result| result.ok().map(PathBuf::into_os_string));
+            assert_eq!(ours, expected, "{name}");
+        }
+    }
 
     #[test]
     fn case_and_composition_are_ignored_but_accents_are_not() {

@@ -79,6 +79,9 @@ impl Protections {
     /// Judges a file by its name and, if that leads through links, by their target too.
     pub fn of_file(&self, path: &Path) -> Option<Protection> {
         let target = paths::canonical(&name_of(path));
+        if target.as_os_str() == path.as_os_str() {
+            return self.of_canonical(path);
+        }
         if self.is_private(path) {
             return Some(Protection::Private);
         }

@@ -1,7 +1,7 @@
 //! A copy of one buffer, which decides at which of its entries the text becomes a version.
 
 use std::collections::VecDeque;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use apex_replica::ids::Version;
 use apex_replica::model::buffer::Buffer;
@@ -16,7 +16,7 @@ use apex_replica::text::{Span, Text};
 
 use crate::clock::now_ms;
 use crate::model::author::Author;
-use crate::names::canonical;
+use crate::names::{canonical, name_of};
 use crate::store::version::{Kind, NewVersion, Source, Update};
 
 pub(super) const PAUSE_MS: u64 = 2_000;
@@ -62,6 +62,8 @@ pub(super) struct Follower {
     recent: VecDeque<(Version, Moment)>,
     /// The path under which the buffer's versions were stored before it was renamed.
     pub(super) former: Option<PathBuf>,
+    /// The last part of the path to which its name led when it was last named, read or written.
+    target: String,
     is_new_file: bool,
 }
 
@@ -87,6 +89,7 @@ struct Moment {
 impl Follower {
     pub(super) fn new(buffer: Buffer) -> Self {
         Self {
+            target: file_name(&path_of_buffer(&buffer)),
             author: if buffer.is_modified() {
                 Author::Unknown
             } else {
@@ -133,6 +136,9 @@ impl Follower {
                 BufferOp::Edit { splices, .. } => with_insertions(self.unstored, splices),
                 _ => Some(Span::new(0, self.buffer.text().len())),
             };
+        }
+        if matches!(op, BufferOp::Name { .. } | BufferOp::Saved(_)) {
+            self.target = file_name(&self.path());
         }
         if name != self.buffer.name() {
             self.is_new_file = !self.path().exists();
@@ -357,11 +363,20 @@ impl Follower {
         }
     }
 
+    /// Returns whether [`Self::flush`] has nothing to do.
+    pub(super) fn is_flushed(&self) -> bool {
+        let is_recent = |at: u64| at.abs_diff(now_ms()) < REFRESH_MS;
+        self.shorter.is_none() && matches!(self.status, Status::StoredAt(at) if is_recent(at))
+    }
+
     /// Makes the present text a version, unless it has recently become one.
     pub(super) fn flush(&mut self, reason: &str, out: &mut Vec<Update>) {
         self.keep_shorter(out);
+        if self.is_flushed() {
+            return;
+        }
+
         let version = match self.status {
-            Status::StoredAt(at) if at.abs_diff(now_ms()) < REFRESH_MS => return,
             Status::StoredAt(_) | Status::Stale if !self.buffer.is_modified() => {
                 if self.buffer.saved().is_none() {
                     return;
@@ -392,11 +407,15 @@ impl Follower {
         self.version(self.moment(), Kind::Unsaved, reason)
     }
 
+    /// Resolves the links in its name, which is too slow to do for every buffer.
     pub(super) fn path(&self) -> PathBuf {
-        match self.buffer.name() {
-            name if name.starts_with('/') => canonical(name),
-            _ => PathBuf::new(),
-        }
+        path_of_buffer(&self.buffer)
+    }
+
+    /// Returns the last parts that its path can have, without a look at the disk.
+    pub(super) fn file_names(&self) -> [&str; 2] {
+        let own = self.buffer.name().rsplit('/').next().unwrap_or_default();
+        [own, &self.target]
     }
 
     fn moment(&self) -> Moment {
@@ -417,6 +436,17 @@ impl Follower {
             ..NewVersion::of_text(&self.path(), &moment.text, moment.charset, reason)
         }
     }
+}
+
+fn path_of_buffer(buffer: &Buffer) -> PathBuf {
+    match buffer.name() {
+        name if name.starts_with('/') => canonical(name),
+        _ => PathBuf::new(),
+    }
+}
+
+pub(super) fn file_name(path: &Path) -> String {
+    name_of(Path::new(path.file_name().unwrap_or_default()))
 }
 
 /// Returns a stretch as it is after an edit, widened to include all that the edit inserts.

@@ -104,8 +104,8 @@ impl History {
         let this = self.clone();
         self.post(move |keeper| {
             // After a failure, a later scan finds the change.
-            let known = |path: &PathBuf| keeper.known_files(path).unwrap_or_default();
-            let files = paths.iter().flat_map(known).collect();
+            let paths = Vec::from_iter(paths.iter().map(PathBuf::as_path));
+            let files = keeper.known_files(&paths).unwrap_or_default();
             let author = keeper.recorder.author(by);
             this.scan(keeper, files, author, Box::new(|_| {}));
         });

@@ -23,8 +23,9 @@ use crate::model::hash::hash;
 use crate::model::stamp::Stamp;
 use crate::model::tree::SECRET;
 use crate::names::canonical;
-use crate::secrets::IsTracked;
+use crate::secrets::{HEAD_LEN, IsTracked};
 use crate::store::database::{Database, FileRow, VersionRow};
+use crate::store::error::Result as StoreResult;
 use crate::store::origins::{self, Origins};
 use crate::store::policy::{PRIVATE, Policy};
 use crate::store::version::{Kind, NewVersion, Source, Update};
@@ -34,6 +35,8 @@ use crate::store::{Report, Reporter, Store};
 const MAINTENANCE_MS: u64 = 3_600_000;
 /// How often a failing store is tried again.
 const RETRY_MS: u64 = 2_000;
+/// How many files are searched for keys under one lock of the store.
+const READ_COUNT: usize = 256;
 const ON_DISK: &str = "on disk";
 
 pub(super) struct Keeper {
@@ -125,16 +128,20 @@ impl Keeper {
         }
 
         let mut paths = Vec::new();
-        for FileRow { id, path, .. } in self.store.read(Database::files_with_versions)? {
-            let newest = |db: &Database| {
-                let row = db.recent_versions(id, 1)?.pop();
-                row.map_or(Ok(None), |row| db.contents(&row))
-            };
-            let contents = is_read(&path)
-                .then(|| self.store.read(newest))
-                .transpose()?;
-            if self.has_secret(&path, &contents.flatten().unwrap_or_default()) {
-                paths.push(path);
+        let files = self.store.read(Database::files_with_versions)?;
+        for files in files.chunks(READ_COUNT) {
+            let heads: Vec<_> = self.store.read(|db| {
+                let head = |file: &FileRow| match is_read(&file.path) {
+                    true => newest_head(db, file),
+                    false => Ok(Vec::new()),
+                };
+                db.in_one_read(|| files.iter().map(head).collect())
+            })?;
+
+            for (file, head) in files.iter().zip(heads) {
+                if self.has_secret(&file.path, &head) {
+                    paths.push(file.path.clone());
+                }
             }
         }
         Ok(paths)
@@ -203,31 +210,42 @@ impl Keeper {
 
     /// Makes the newest versions at or under a path those of the buffers, or else of the disk.
     pub(super) fn catch_up(&mut self, root: &Path, author: &Author) -> Result<()> {
-        let files = self.known_files(root)?;
+        let files = self.known_files(&[root])?;
         self.scan_files(&files, author)
     }
 
-    /// Stores the buffers at or under a path, and returns the files there to compare with the disk.
-    /// Reading continues while the disk is full, so a failure to write is only reported.
-    pub(super) fn known_files(&mut self, root: &Path) -> Result<Vec<FileRow>> {
+    /// Stores the buffers at or under some paths, and returns the files there to compare with the
+    /// disk. Reading continues while the disk is full, so a failure to write is only reported.
+    pub(super) fn known_files(&mut self, roots: &[&Path]) -> Result<Vec<FileRow>> {
+        let all: BTreeSet<&Path> = roots.iter().copied().collect();
+        let is_under = |path: PathBuf| path.ancestors().any(|above| all.contains(above));
         self.with_followers(|follower, out| {
-            if follower.path().starts_with(root) {
+            if !follower.is_flushed() && is_under(follower.path()) {
                 follower.flush(EDITED, out);
             }
         });
         if self.store.commit().is_err() {
             return Ok(Vec::new());
         }
-        self.store.read(|db| db.files_under(root))
+
+        let found: Vec<_> = self.store.read(|db| {
+            db.in_one_read(|| roots.iter().map(|root| db.files_under(root)).collect())
+        })?;
+        Ok(found.into_iter().flatten().collect())
     }
 
     pub(super) fn scan_files(&mut self, files: &[FileRow], author: &Author) -> Result<()> {
         if files.is_empty() {
             return Ok(());
         }
-        let open: BTreeSet<PathBuf> = self.recorder.followers().map(|it| it.path()).collect();
-        for file in files {
-            let present = self.store.read(|db| db.present(file.id))?;
+
+        let paths = files.iter().map(|file| file.path.as_path());
+        let open = BTreeSet::from_iter(self.recorder.followers_at(paths).into_keys());
+        let presents: Vec<_> = self
+            .store
+            .read(|db| db.in_one_read(|| files.iter().map(|file| db.present(file.id)).collect()))?;
+
+        for (file, present) in files.iter().zip(presents) {
             let Some(present) = present.filter(|_| !file.is_private) else {
                 continue;
             };
@@ -339,7 +357,11 @@ impl Keeper {
     }
 
     fn accepts(&self, path: &Path, len: u64) -> bool {
-        self.store.policy.is_on() && path.is_absolute() && self.refusal(path, len).is_none()
+        self.is_on_for(path) && self.refusal(path, len).is_none()
+    }
+
+    fn is_on_for(&self, path: &Path) -> bool {
+        self.store.policy.is_on() && path.is_absolute()
     }
 
     /// Every version passes the policy here.
@@ -351,8 +373,8 @@ impl Keeper {
         }
 
         match &update {
-            Update::Add(new) if !self.accepts(&new.path, new.bytes.len() as u64) => {}
-            Update::Add(new) if self.has_secret(&new.path, &new.bytes) => {}
+            Update::Add(new) if !self.is_on_for(&new.path) => {}
+            Update::Add(new) if self.refusal_of(&new.path, &new.bytes).is_some() => {}
             Update::Discard(path) if !self.accepts(path, 0) => {}
             _ => self.store.push(update),
         }
@@ -410,6 +432,15 @@ impl Keeper {
         self.store.maintain(now_ms(), false);
         self.is_stopped = true;
     }
+}
+
+/// Returns as much of a file's newest version as is searched for a key.
+fn newest_head(db: &Database, file: &FileRow) -> StoreResult<Vec<u8>> {
+    let Some(newest) = db.recent_versions(file.id, 1)?.pop() else {
+        return Ok(Vec::new());
+    };
+    let contents = db.contents(&newest)?.unwrap_or_default();
+    Ok(contents[..contents.len().min(HEAD_LEN)].to_vec())
 }
 
 fn changed_ms(it: &Metadata) -> u64 {

@@ -1,7 +1,7 @@
 //! Follows a session's entries: its files, their authors and the settings.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use apex_config::settings::{KEYS, VIM_KEYS};
 use apex_replica::ids::{AttachmentId, BufferId, Place, SERVER, Seq, Shard};
@@ -12,7 +12,7 @@ use apex_replica::model::entry::{ApplyLimits, BufferKind, BufferOp, Entry, MetaO
 use apex_replica::model::records::{PRIVATE, SECRET_BUFFER, VIM_MEMORY};
 use apex_replica::model::state::{Bookmark, State};
 
-use super::follower::{Arrival, Follower};
+use super::follower::{Arrival, Follower, file_name};
 use crate::model::author::Author;
 use crate::names::canonical;
 use crate::store::policy::Policy;
@@ -220,6 +220,31 @@ impl Recorder {
         self.files
             .values_mut()
             .filter_map(|it| it.follower.as_mut())
+    }
+
+    /// Returns the followers of some files, by path. It may return a few others too.
+    pub(super) fn followers_at<'a>(
+        &self,
+        paths: impl IntoIterator<Item = &'a Path>,
+    ) -> BTreeMap<PathBuf, &Follower> {
+        let names = BTreeSet::from_iter(paths.into_iter().map(file_name));
+        let is_namesake = |follower: &&Follower| {
+            let [own, target] = follower.file_names();
+            names.contains(own) || names.contains(target)
+        };
+
+        // Of two buffers on one file, the first counts.
+        let files = self.files.values().rev();
+        let followers = files.filter_map(|file| file.follower.as_ref());
+        let mut found = BTreeMap::new();
+        for follower in followers.filter(is_namesake) {
+            found.insert(follower.path(), follower);
+        }
+        found
+    }
+
+    pub(super) fn follower_at(&self, path: &Path) -> Option<&Follower> {
+        self.followers_at([path]).remove(path)
     }
 
     pub(super) fn is_open_privately(&self, path: &Path) -> bool {

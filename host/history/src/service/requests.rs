@@ -37,7 +37,7 @@ pub(super) fn files_to_scan(keeper: &mut Keeper, request: &VersionRequest) -> Re
     match request {
         VersionRequest::Changes { directory, .. } | VersionRequest::Mark { directory, .. } => {
             check_on(keeper)?;
-            keeper.known_files(&root_of(directory)?)
+            keeper.known_files(&[&root_of(directory)?])
         }
         _ => Ok(Vec::new()),
     }
@@ -132,7 +132,7 @@ fn list(keeper: &mut Keeper, path: &Path) -> Result<Vec<FileVersion>> {
     if rows.is_empty() && keeper.is_secret(path) {
         return refuse(path, SECRET);
     }
-    let open = keeper.recorder.followers().find(|it| it.path() == path);
+    let open = keeper.recorder.follower_at(path);
     let current = open.map(|it| hash(&it.unsaved("").bytes));
     let zone = TimeZone::system();
     let versions = rows.into_iter().map(|row| FileVersion {
@@ -212,10 +212,9 @@ fn present_versions(keeper: &mut Keeper, path: &Path, reason: &str) -> Result<Ve
         }
         Err(error) => return Err(HistoryError::Failed(format!("cannot read {name}: {error}"))),
     };
-    let is_open = keeper.recorder.is_open(path);
-    match keeper.recorder.followers().find(|it| it.path() == path) {
+    match keeper.recorder.follower_at(path) {
         Some(open) if open.buffer.is_modified() => versions.push(open.unsaved(reason)),
-        None if is_open => return refuse(path, TOO_LARGE),
+        None if keeper.recorder.is_open(path) => return refuse(path, TOO_LARGE),
         _ => {}
     }
     if versions.is_empty() {

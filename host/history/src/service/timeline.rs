@@ -152,11 +152,11 @@ impl Timeline {
         };
         let mut all = Vec::from_iter(files.into_iter().map(version));
         self.call(move |keeper, _| {
-            let modified = keeper.recorder.followers();
-            let modified = modified.filter(|it| it.buffer.is_modified());
-            let modified = Vec::from_iter(modified.map(|it| it.path()));
+            let paths = all.iter().map(|new| new.path.as_path());
+            let mut modified = keeper.recorder.followers_at(paths);
+            modified.retain(|_, follower| follower.buffer.is_modified());
             // Beside unsaved text, a file's contents are not its present version.
-            for new in all.iter_mut().filter(|it| modified.contains(&it.path)) {
+            for new in all.iter_mut().filter(|it| modified.contains_key(&it.path)) {
                 new.kind = Kind::Elsewhere;
             }
             let refusals =

@@ -52,7 +52,7 @@ pub(crate) struct FileRow {
     pub(crate) mode: Option<u32>,
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct VersionRow {
     pub(crate) id: VersionId,
     pub(crate) time_ms: u64,
@@ -245,8 +245,9 @@ impl Database {
 
     /// Returns a file's versions, newest first.
     pub(crate) fn recent_versions(&self, file: FileId, count_max: u64) -> Result<Vec<VersionRow>> {
+        // Without the plus, SQLite would compile the statement again for each call.
         self.versions(
-            "file = ? ORDER BY id DESC LIMIT ?",
+            "file = ? ORDER BY id DESC LIMIT +?",
             params![file, count_max],
         )
     }
@@ -365,8 +366,13 @@ impl Database {
         let metadata = new.path.metadata().ok();
         let inode = metadata.as_ref().map(|it| it.ino().cast_signed());
         let mode = metadata.map(|it| it.mode() & MODE_MASK);
-        self.follow_outside_rename(&new.path, inode, hash)?;
-        let file = self.ensure_file(&new.path)?;
+
+        let file = if let Some(file) = self.file(&new.path)? {
+            file
+        } else {
+            self.follow_outside_rename(&new.path, inode, hash)?;
+            self.ensure_file(&new.path)?
+        };
         if file.is_private && new.source != Source::Buffer {
             return Ok(None);
         }
@@ -375,8 +381,10 @@ impl Database {
              is_watched = is_watched OR ? WHERE id = ?",
             params![inode, mode, new.source != Source::Snapshot, file.id],
         )?;
-        let Some(same) = self.duplicate(file.id, new, hash)? else {
-            let id = self.add_version(file.id, new, hash)?;
+
+        let present = self.present(file.id)?;
+        let Some(same) = self.duplicate(file.id, present.as_ref(), new, hash)? else {
+            let id = self.add_version(file.id, present.as_ref(), new, hash)?;
             if new.source == Source::Snapshot {
                 self.execute("REPLACE INTO backups VALUES (?)", [id])?;
             }
@@ -428,14 +436,20 @@ impl Database {
         Ok(())
     }
 
-    fn duplicate(&self, file: FileId, new: &NewVersion, hash: Hash) -> Result<Option<VersionRow>> {
+    fn duplicate(
+        &self,
+        file: FileId,
+        present: Option<&VersionRow>,
+        new: &NewVersion,
+        hash: Hash,
+    ) -> Result<Option<VersionRow>> {
         let mut candidates = Vec::new();
         if new.source == Source::Precaution
             || new.source == Source::Snapshot && new.kind == Kind::Elsewhere
         {
             candidates.extend(self.newest(file, &[Kind::Saved, Kind::Deleted])?);
         }
-        candidates.extend(self.present(file)?);
+        candidates.extend(present.cloned());
         let same = candidates.into_iter().find(|old| {
             old.hash == hash
                 && (old.kind == Kind::Deleted) == (new.kind == Kind::Deleted)
@@ -450,9 +464,13 @@ impl Database {
         }
     }
 
-    fn add_version(&self, file: FileId, new: &NewVersion, hash: Hash) -> Result<VersionId> {
-        let previous = self.present(file)?;
-        let previous = previous.as_ref();
+    fn add_version(
+        &self,
+        file: FileId,
+        previous: Option<&VersionRow>,
+        new: &NewVersion,
+        hash: Hash,
+    ) -> Result<VersionId> {
         // Reading the base back keeps damage from spreading to new versions.
         let old = previous.map_or(Ok(None), |it| self.contents(it))?;
         let whole = Delta::whole(&new.bytes);
@@ -474,9 +492,11 @@ impl Database {
             None if str::from_utf8(&new.bytes).is_ok() && !new.bytes.contains(&0) => None,
             None => previous.and_then(|it| it.encoding.as_deref()),
         };
-        let spare =
-            "INSERT OR IGNORE INTO spares SELECT id, base, delta FROM versions WHERE id = ?";
-        self.execute(spare, [base])?;
+        if let Some(base) = base {
+            let spare =
+                "INSERT OR IGNORE INTO spares SELECT id, base, delta FROM versions WHERE id = ?";
+            self.execute(spare, [base])?;
+        }
         self.insert(
             "INSERT INTO versions VALUES (NULL, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
             params![
@@ -503,9 +523,6 @@ impl Database {
 
     /// Gives an unknown file the history of a missing one with the same inode and contents.
     fn follow_outside_rename(&self, path: &Path, inode: Option<i64>, hash: Hash) -> Result {
-        if self.file(path)?.is_some() {
-            return Ok(());
-        }
         for old in self.files("inode = ?", [inode])? {
             let saved = self.newest(old.id, &[Kind::Saved])?;
             if saved.is_some_and(|it| it.hash == hash && it.len > 0) && !old.path.exists() {

@@ -6,7 +6,7 @@ use std::io;
 use std::os::fd::AsRawFd as _;
 use std::path::{Path, PathBuf};
 
-use rustix::fs::{MemfdFlags, memfd_create};
+use rustix::fs::{CWD, MemfdFlags, Mode, OFlags, ResolveFlags, memfd_create, openat2};
 use rustix::net::{RecvFlags, SendFlags};
 
 use crate::kernel::Entry;
@@ -17,6 +17,13 @@ pub(crate) const RECEIVE_FLAGS: RecvFlags = RecvFlags::CMSG_CLOEXEC;
 
 pub(crate) fn anonymous(label: &str) -> io::Result<File> {
     Ok(memfd_create(label, MemfdFlags::CLOEXEC)?.into())
+}
+
+/// Returns true only if a path exists and has no symbolic link. `realpath` makes a call for each
+/// part, and each of those starts again at the root.
+pub(crate) fn is_known_without_links(path: &Path) -> bool {
+    let flags = OFlags::PATH | OFlags::CLOEXEC;
+    openat2(CWD, path, flags, Mode::empty(), ResolveFlags::NO_SYMLINKS).is_ok()
 }
 
 pub(crate) fn with_short_path<T>(

@@ -34,6 +34,11 @@ pub(crate) fn anonymous(label: &str) -> io::Result<File> {
     create(&env::temp_dir()).or_else(|_| create(Path::new("/tmp")))
 }
 
+/// POSIX has nothing quicker than resolving the path.
+pub(crate) const fn is_known_without_links(_path: &Path) -> bool {
+    false
+}
+
 pub(crate) fn with_short_path<T>(
     directory: &Path,
     name: &OsStr,

@@ -65,6 +65,10 @@ impl Pass {
 pub(super) struct Findings {
     /// Canonical directories that the tool may read.
     pub(super) readable: BTreeSet<PathBuf>,
+    /// Canonical directories in projects whose files the user has opened to the tool.
+    pub(super) consented: BTreeSet<PathBuf>,
+    /// The roots of some open projects.
+    pub(super) open_roots: Vec<PathBuf>,
     pub(super) protections: Option<Protections>,
 }
 

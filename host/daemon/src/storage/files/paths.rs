@@ -4,8 +4,8 @@ use std::io;
 use std::path::{Component, PathBuf};
 
 use apex_commands::exec;
-pub use apex_history::names::canonical;
 pub(crate) use apex_history::names::join;
+pub use apex_history::names::{canonical, resolve};
 use apex_sys::case;
 use rustix::io::Errno;
 

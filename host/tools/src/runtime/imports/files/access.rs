@@ -1,7 +1,7 @@
 //! Decides which paths a tool's permissions for directories cover.
 
 use std::collections::BTreeSet;
-use std::path::{Component, Path, PathBuf};
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use apex_daemon::project;
@@ -124,11 +124,13 @@ fn canonical(name: &str) -> Result<PathBuf> {
     if !name.starts_with('/') || name.contains('\0') || has_parent_step(name) {
         return Err(Code::OutOfRange.error("the path must be absolute, without `..` or NUL"));
     }
-    let path = paths::canonical(name);
+    let path = path_of(name);
+    if let Some(resolved) = paths::resolve(&path) {
+        return Ok(resolved);
+    }
+
     // Resolution gives up on a loop, or on a link through a missing directory.
-    if path.components().any(|part| part == Component::ParentDir)
-        || path.ancestors().any(Path::is_symlink)
-    {
+    if path.ancestors().any(Path::is_symlink) {
         return Err(Code::NotFound.error(format!("{name} is a broken link")));
     }
     Ok(path)
@@ -177,25 +179,25 @@ fn check(guest: &mut Guest, name: &str, path: &Path, cap: Cap) -> Result {
         return Err(Code::Unsupported.error("files are not available in a replay"));
     }
     let wants = granted(guest, cap);
-    let covers = |scope: &str| match scope {
-        OPEN_PROJECT => is_in_open_project(&guest.state, path),
-        _ => scope.starts_with('/') && path.starts_with(paths::canonical(scope)),
+    let covers = |want: &Permission| match want.scope.as_str() {
+        OPEN_PROJECT => is_in_open_project(guest, path),
+        scope => scope.starts_with('/') && path.starts_with(paths::canonical(scope)),
     };
-    let is_allowed =
-        || access_to(path, cap).is_some_and(|access| guest.identity.is_allowed(access));
-    if wants.iter().any(|want| covers(&want.scope)) || is_allowed() {
+    if wants.iter().any(covers)
+        || access_to(path, cap).is_some_and(|access| guest.identity.is_allowed(access))
+    {
         return Ok(());
     }
+
     if wants.iter().any(|want| want.scope == TRUSTED_PROJECT) {
         let mut scopes = wants.iter().filter(|want| want.scope == TRUSTED_PROJECT);
         let may_change = scopes.any(|want| want.cap == Cap::WriteDir);
         let (directory, need) = (enclosing_directory(path), Need::Files { may_change });
-        let (store, tool) = (guest.identity.trust.as_ref(), &*guest.identity.tool);
-        if trust_gate::check(store, (tool, &need), directory, directory).is_ok() {
+        if has_consent(guest, &need, directory) {
             return Ok(());
         }
         // Only the projects that the user works in are worth a question.
-        if is_in_open_project(&guest.state, path) {
+        if is_in_open_project(guest, path) {
             let given = path_of(name);
             let given = enclosing_directory(&given);
             return guest.check_consent(need, directory, given).map(drop);
@@ -214,8 +216,31 @@ pub(in crate::runtime::imports) fn is_above_project(guest: &mut Guest, directory
         .any(|root| check(guest, &name_of(root), root, Cap::ReadDir).is_ok())
 }
 
-fn is_in_open_project(state: &State, path: &Path) -> bool {
-    open_roots(state).any(|root| path.starts_with(root))
+/// The user's decision is read once for each directory in a call of the tool.
+fn has_consent(guest: &mut Guest, need: &Need, directory: &Path) -> bool {
+    let consented = &mut guest.descriptors.findings.consented;
+    if consented.contains(directory) {
+        return true;
+    }
+
+    let (store, tool) = (guest.identity.trust.as_ref(), &*guest.identity.tool);
+    let has_consent = trust_gate::check(store, (tool, need), directory, directory).is_ok();
+    if has_consent {
+        consented.insert(directory.into());
+    }
+    has_consent
+}
+
+fn is_in_open_project(guest: &mut Guest, path: &Path) -> bool {
+    let known = &mut guest.descriptors.findings.open_roots;
+    if known.iter().any(|root| path.starts_with(root)) {
+        return true;
+    }
+
+    let root = open_roots(&guest.state).find(|root| path.starts_with(root));
+    let is_open = root.is_some();
+    known.extend(root);
+    is_open
 }
 
 /// Returns the roots of the session's project, and of those that have a window. Scratch windows do
