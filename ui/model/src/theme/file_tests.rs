@@ -420,7 +420,7 @@ mod help {
     #[test]
     fn the_manual_credits_every_bundled_theme() {
         let mut pages = crate::pages::all().iter();
-        let (_, manual) = pages.find(|(name, _)| *name == "themes").unwrap();
+        let (_, manual) = pages.find(|(name, _)| *name == "screen").unwrap();
         for theme in &bundled::ALL {
             let (name, credit) = (
                 format!("`{}`", theme.name),
