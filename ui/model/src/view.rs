@@ -9,6 +9,7 @@ use apex_replica::model::state::State;
 
 use crate::layout::{ColumnSpec, FULL_WEIGHT, Screen, Size, WindowSpec, arrange};
 
+mod buffer_looks;
 pub(crate) mod changes;
 mod covers;
 pub(crate) mod cursors;
@@ -44,7 +45,6 @@ use grid::Grid;
 pub(crate) use indicators::position;
 pub(crate) use margins::sign;
 use metrics::Options;
-pub use metrics::shape;
 pub(crate) use panes::{below_top_row, lay_out_panes, pane_areas};
 pub(crate) use preferences::is_code;
 pub(crate) use project::{project, relative};

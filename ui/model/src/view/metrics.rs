@@ -8,12 +8,12 @@ use apex_replica::model::entry::BufferKind;
 use apex_replica::model::preset;
 use apex_replica::model::state::State;
 use apex_replica::replica::tag_text::tag_name;
-use apex_replica::settings::{BufferSettings, indent};
 use apex_replica::text::Span;
 use unicode_width::{UnicodeWidthChar as _, UnicodeWidthStr as _};
 
+use super::buffer_looks::{BufferLook, BufferLooks};
 use super::file_row::Segment;
-use super::preferences::{Numbers, Preferences, is_code};
+use super::preferences::{Numbers, Preferences};
 use super::project::project;
 use super::tags;
 use crate::layout::wrap::{Decor, Flow, Shape, Wrap};
@@ -84,6 +84,7 @@ pub(crate) struct Options {
     /// The windows whose last row has hints.
     pub(crate) hinted: Vec<WindowId>,
     pub(crate) titles: Vec<Title>,
+    pub(crate) looks: BufferLooks,
 }
 
 /// The words that take the place of the name in a window's tag.
@@ -120,6 +121,7 @@ impl Options {
             has_status_row: has_trim && Layout::of(state) == Layout::Panes,
             hinted: Vec::new(),
             titles: Vec::new(),
+            looks: BufferLooks::default(),
         }
     }
 
@@ -210,30 +212,41 @@ impl Options {
         }
     }
 
-    /// Returns the settings of a view's file, or of the text in a comparison that has no file.
-    fn settings_of<'a>(&self, state: &'a State, view: ViewId) -> Option<BufferSettings<'a>> {
-        let (_, buffer) = text_of(state, self.settings_view(state, view))?;
+    /// Returns the look of a view's file, or of the text in a comparison that has no file.
+    fn look_of(&self, state: &State, view: ViewId) -> Option<BufferLook> {
+        let (id, buffer) = text_of(state, self.settings_view(state, view))?;
         let has_settings = buffer.kind() == BufferKind::File || self.comparison_of(view).is_some();
-        has_settings.then(|| BufferSettings::new(state, buffer))
-    }
-
-    /// Returns the preferences as they are set. A language or a project may have its own.
-    fn configured(&self, state: &State, settings: Option<&BufferSettings<'_>>) -> Preferences {
-        match settings.filter(|settings| settings.has_overrides()) {
-            Some(settings) => Preferences::of(state, Some(settings)),
-            None => self.preferences,
-        }
+        has_settings.then(|| self.looks.get(state, id, buffer))
     }
 
     /// Returns the preferences of a view, with the wrapping that its text gets.
     pub(crate) fn preferences_in(&self, state: &State, view: ViewId) -> Preferences {
-        let settings = self.settings_of(state, view);
-        let mut found = self.configured(state, settings.as_ref());
-        let is_cut_code = found.cuts_code && settings.as_ref().is_some_and(is_code);
+        let look = self.look_of(state, view);
+        let own = look.and_then(|look| look.preferences);
+        let mut found = own.unwrap_or(self.preferences);
+
+        let is_cut_code = found.cuts_code && look.is_some_and(|look| look.is_code);
         if is_cut_code || self.comparison_of(view).is_some_and(|sides| sides.is_cut) {
             found.wrap = Wrap::Off;
         }
         found
+    }
+
+    /// Returns how a text is laid out. A terminal's has the width that its program knows, whatever
+    /// room there is.
+    pub(super) fn shape(&self, state: &State, id: BufferId, buffer: &Buffer, area: Rect) -> Shape {
+        if let Some(term) = state.term(id.term()) {
+            return Shape {
+                width: term.columns,
+                tab: TAB_DEFAULT,
+                is_of_cells: true,
+            };
+        }
+        Shape {
+            width: area.width.max(1),
+            tab: self.looks.get(state, id, buffer).tab,
+            is_of_cells: false,
+        }
     }
 
     /// Returns the cells between a view's box or scroll bar and its text, out of `width`.
@@ -256,8 +269,7 @@ impl Options {
                 .filter_map(|it| text_of(state, it));
             return sides.map(|(_, it)| numbered(it)).max().unwrap_or(0);
         }
-        let settings = self.settings_of(state, view);
-        let has_numbers = self.configured(state, settings.as_ref()).numbers != Numbers::Off;
+        let has_numbers = self.preferences_in(state, view).numbers != Numbers::Off;
         match file(state, view) {
             Some(file) if has_numbers && width >= NUMBERED_WIDTH_MIN => numbered(file),
             // Each row of a panel starts with a space.
@@ -274,7 +286,7 @@ impl Options {
     /// Returns how a view's text is laid out in `area`, which excludes the gutter.
     pub(crate) fn flow<'a>(&self, state: &'a State, view: ViewId, area: Rect) -> Option<Flow<'a>> {
         let (id, buffer) = text_of(state, self.settings_view(state, view))?;
-        let shape = shape(state, (id, buffer), area);
+        let shape = self.shape(state, id, buffer, area);
         let mut omitted = [Span::default(); 2];
         let (elided, has_ellipsis) = match view {
             ViewId::Tag(window) if self.has_trim && self.expanded != Some(view) => {
@@ -334,25 +346,6 @@ impl Options {
             && file(state, ViewId::Body(view.window()?)).is_some();
         let count = u16::try_from(rows.len()).ok()? + u16::from(has_position && is_crowded);
         Some(count.min(TAG_ROWS_MAX))
-    }
-}
-
-/// Returns how a text is laid out: that of a terminal as its program thinks it is, whatever room
-/// there is.
-#[must_use]
-pub fn shape(state: &State, (id, buffer): (BufferId, &Buffer), area: Rect) -> Shape {
-    if let Some(term) = state.term(id.term()) {
-        return Shape {
-            width: term.columns,
-            tab: TAB_DEFAULT,
-            is_of_cells: true,
-        };
-    }
-    let tab = indent::tab_stop(&BufferSettings::new(state, buffer));
-    Shape {
-        width: area.width.max(1),
-        tab: tab.clamp(1, 64),
-        is_of_cells: false,
     }
 }
 

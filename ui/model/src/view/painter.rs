@@ -9,7 +9,7 @@ use apex_replica::replica::node::decorations::Store;
 use super::expected::Expected;
 use super::floating::field::FieldView;
 use super::grid::Grid;
-use super::metrics::{shape, text_of};
+use super::metrics::text_of;
 use super::scene::{Extras, Scene, is_dirty, selections_of, status_width, view_of};
 use super::strips::{self, Strips};
 use super::text::{Key, Painted, TextView};
@@ -186,7 +186,7 @@ impl Painter<'_> {
             decorations: decorations.map(Store::revision),
             folds: decor.revision,
             preferences: extras.options.preferences_in(state, id),
-            tab: shape(state, (buffer_id, buffer), area).tab,
+            tab: extras.options.shape(state, buffer_id, buffer, area).tab,
             has_focus: scene.focus == Some(id),
             is_copying: self.extras.copying == Some(id),
             caret: extras.modal_in(id).map(|modal| modal.caret),

@@ -199,6 +199,7 @@ impl Geometry {
     /// Drops the cache. A snapshot can reuse sequence numbers for different entries.
     pub(crate) fn invalidate(&mut self) {
         self.sources.clear();
+        self.options.looks.clear();
     }
 
     pub(crate) const fn revision(&self) -> u64 {
