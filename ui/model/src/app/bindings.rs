@@ -192,7 +192,7 @@ impl Bindings {
         self.tables.get(ws, self.keymap.actions())
     }
 
-    fn tool_defaults(&self, ws: &Workspace) -> &Layer {
+    pub(crate) fn tool_defaults(&self, ws: &Workspace) -> &Layer {
         self.tool_defaults.get_or_init(|| tool_layer(ws.state()))
     }
 

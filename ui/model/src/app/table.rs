@@ -11,6 +11,8 @@ mod of_tools;
 mod row;
 
 use std::cell::OnceCell;
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Bound;
 
 use apex_config::actions::{self, Place};
 use apex_replica::model::state::State;
@@ -80,6 +82,11 @@ pub(crate) struct Table {
     rows: Vec<Row>,
     /// The submenus of tools that lack their role here. Their keys open the one in their place.
     replaced: Vec<Row>,
+    /// The keys of all rows in the menu.
+    paths: BTreeSet<Vec<char>>,
+    /// The positions of the rows, by their names and by the command lines that they run. Frames and
+    /// keys look rows up, and there are hundreds.
+    positions: BTreeMap<String, Vec<usize>>,
 }
 
 impl Table {
@@ -96,9 +103,12 @@ impl Table {
         standard.extend(of_tools::usual(state, site, &standard));
 
         let mut table = Self {
-            rows: built_in::rows(state, actions),
             replaced: submenus(&excluded),
+            ..Self::default()
         };
+        for row in built_in::rows(state, actions) {
+            table.push(row);
+        }
         let built_in_count = table.rows.len();
         standard.into_iter().for_each(|row| table.add_standard(row));
         // The main jobs are listed first.
@@ -110,12 +120,32 @@ impl Table {
             let is_arranged = roles::is_standard(state.meta(), &row.tool)
                 && actions::has_rows(state.meta(), &row.tool);
             match is_arranged {
-                true => table.rows.push(row),
+                true => table.push(row),
                 false => table.add_other(row),
             }
         }
         table.add_missing(missing.concat());
+        table.note_positions();
         table
+    }
+
+    fn push(&mut self, row: Row) {
+        self.paths.extend(row.listing.menu.iter().cloned());
+        self.rows.push(row);
+    }
+
+    /// The rows must be in their final order.
+    fn note_positions(&mut self) {
+        for (position, row) in self.rows.iter().enumerate() {
+            let other_line = match &row.input {
+                Input::Command(line) if line != row.name() => Some(&**line),
+                _ => None,
+            };
+            for line in std::iter::once(row.name()).chain(other_line) {
+                let positions = self.positions.entry(line.into()).or_default();
+                positions.push(position);
+            }
+        }
     }
 
     /// Adds the hidden rows of absent tools, with whatever keys are left.
@@ -126,7 +156,7 @@ impl Table {
             row.listing
                 .menu
                 .retain(|path| self.is_free_for(&row.tool, path));
-            self.rows.push(row);
+            self.push(row);
         }
         self.rows.rotate_right(count);
     }
@@ -136,7 +166,7 @@ impl Table {
         if let Some(&[parent, _]) = row.path()
             && self.at(&[parent]).is_none()
         {
-            self.rows.push(of_tools::submenu(&row.tool, parent));
+            self.push(of_tools::submenu(&row.tool, parent));
         }
 
         let wants_keys = !row.listing.menu.is_empty();
@@ -146,7 +176,7 @@ impl Table {
         if wants_keys && row.listing.menu.is_empty() {
             of_tools::place_in_menu(&mut row, |path| self.is_free(path));
         }
-        self.rows.push(row);
+        self.push(row);
     }
 
     fn add_other(&mut self, mut row: Row) {
@@ -155,7 +185,7 @@ impl Table {
         if row.listing.menu.is_empty() {
             of_tools::place_in_menu(&mut row, |path| self.is_free(path));
         }
-        self.rows.push(row);
+        self.push(row);
     }
 
     pub(crate) fn rows(&self) -> &[Row] {
@@ -173,28 +203,43 @@ impl Table {
         rows.find(|row| row.name() == name || row.action == name)
     }
 
+    /// Returns the rows that have this name, or run this command line.
+    pub(crate) fn with_line(&self, line: &str) -> impl Iterator<Item = &Row> + use<'_> {
+        let positions = self.positions.get(line).into_iter().flatten();
+        positions.map(|&position| &self.rows[position])
+    }
+
+    /// Returns the rows that stand for exactly this input.
+    fn with_input(&self, input: &Input) -> Vec<&Row> {
+        let matches = |row: &&Row| row.matches(input, Input::eq);
+        match input {
+            Input::Command(line) => self.with_line(line).filter(matches).collect(),
+            Input::Tool { line, .. } => self.with_line(line).filter(matches).collect(),
+            _ => self.rows.iter().filter(matches).collect(),
+        }
+    }
+
     /// Returns the row for an input. Of several, one that is meant for this window comes first.
     pub(crate) fn row_for(&self, ws: &Workspace, input: &Input) -> Option<&Row> {
         // Frames ask this, and equivalence would look up the command of every row.
-        let is_same = match input.as_clipboard_key() {
-            Some(_) => Input::is_equivalent,
-            None => Input::eq,
+        let rows = match input.as_clipboard_key() {
+            Some(_) => self.rows.iter().filter(|row| row.is_for(input)).collect(),
+            None => self.with_input(input),
         };
-        let mut rows = self.rows.iter().filter(|row| row.matches(input, is_same));
-        let is_meant = |row: &&Row| !row.listing.when.0.is_empty() && row.applies(ws);
-        rows.clone().find(is_meant).or_else(|| rows.next())
+        let is_meant = |row: &&&Row| !row.listing.when.0.is_empty() && row.applies(ws);
+        rows.iter().find(is_meant).or(rows.first()).copied()
     }
 
     /// Returns a tool's row for a command line, if that has to be completed with an argument.
     pub(crate) fn asking(&self, tool: &str, line: &str) -> Option<&Row> {
-        let mut rows = self.rows.iter();
+        let mut rows = self.with_line(line);
         rows.find(|row| row.listing.argument.is_some() && row.tool == tool && row.name() == line)
     }
 
     /// Returns the row of a built-in command, if the line lacks an argument that it requires.
     pub(crate) fn incomplete(&self, line: &str) -> Option<&Row> {
         let requires_argument = |row: &Row| row.arguments.starts_with(|first| first != '[');
-        let mut rows = self.rows.iter();
+        let mut rows = self.with_line(line);
         rows.find(|row| requires_argument(row) && row.tool.is_empty() && row.name() == line)
     }
 
@@ -207,7 +252,13 @@ impl Table {
     /// Returns whether more keys follow these in the menu.
     pub(crate) fn is_submenu(&self, path: &[char]) -> bool {
         let is_own = |row: &Row| row.tool.is_empty() && built_in::is_submenu(row);
-        self.below(path).next().is_some() || self.at(path).is_some_and(is_own)
+        self.has_rows_below(path) || self.at(path).is_some_and(is_own)
+    }
+
+    fn has_rows_below(&self, path: &[char]) -> bool {
+        let after = (Bound::Excluded(path), Bound::Unbounded);
+        let next = self.paths.range::<[char], _>(after).next();
+        next.is_some_and(|next| next.starts_with(path))
     }
 
     /// Returns the rows that a part of the menu shows, given which of them apply. A row that has
@@ -232,8 +283,9 @@ impl Table {
 
     /// Returns the part of the menu that opens in place of an input.
     pub(crate) fn submenu_for(&self, input: &Input) -> Option<&[char]> {
-        let all = self.rows.iter().chain(&self.replaced);
-        let rows = all.filter(|row| row.matches(input, Input::eq));
+        let replaced = self.replaced.iter();
+        let replaced = replaced.filter(|row| row.matches(input, Input::eq));
+        let rows = self.with_input(input).into_iter().chain(replaced);
         rows.filter_map(Row::path)
             .find(|path| self.is_submenu(path))
     }
@@ -246,18 +298,22 @@ impl Table {
 
     /// Like [`Self::is_free`], but the tool's own command may become the submenu.
     fn is_free_for(&self, tool: &str, path: &[char]) -> bool {
-        let parent = self.at(&path[..path.len() - 1]);
-        parent.is_some_and(|it| it.tool == tool) && self.at(path).is_none() || self.is_free(path)
+        let is_parent_own = || {
+            let parent = self.at(&path[..path.len() - 1]);
+            parent.is_some_and(|row| row.tool == tool)
+        };
+        self.is_free(path) || !self.paths.contains(path) && is_parent_own()
     }
 
     /// Returns whether keys lead nowhere yet, and pass only through a submenu.
     fn is_free(&self, path: &[char]) -> bool {
+        if self.paths.contains(path) {
+            return false;
+        }
+
         let parent = &path[..path.len() - 1];
         let may_have_rows = |row: &Row| !row.tool.is_empty() && row.name().is_empty();
-        let is_reachable = parent.is_empty()
-            || self.is_submenu(parent)
-            || self.at(parent).is_some_and(may_have_rows);
-        is_reachable && self.at(path).is_none()
+        parent.is_empty() || self.is_submenu(parent) || self.at(parent).is_some_and(may_have_rows)
     }
 }
 

@@ -4,7 +4,7 @@
 use apex_commands::exec::Kind;
 
 use super::secrets;
-use crate::app::bindings::{Bindings, tool_layer};
+use crate::app::bindings::Bindings;
 use crate::app::tools::{self, ToolCommand};
 use crate::app::workspace::Workspace;
 use crate::input::key::{Code, Key, Sequence};
@@ -112,7 +112,7 @@ impl Course {
     }
 
     fn look_up(&mut self, ws: &Workspace, bindings: &Bindings, typed: &[Key], key: Key) -> bool {
-        let of_tools = |keys: &[Key]| tool_layer(ws.state()).lookup(keys);
+        let of_tools = |keys: &[Key]| bindings.tool_defaults(ws).lookup(keys);
         match bindings
             .keymap
             .lookup(Scope::Editor(None), typed, key, of_tools)

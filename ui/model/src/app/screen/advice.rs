@@ -130,8 +130,9 @@ impl<'a> Advisor<'a> {
             word if word.chars().all(char::is_lowercase) => return None,
             name => name,
         };
-        let mut rows = self.bindings.table(self.ws).listed_in(Place::Palette);
-        rows.find(|row| row.is_offered && row.name() == name)
+        let is_listed = |row: &Row| row.is_offered && row.listing.places.contains(&Place::Palette);
+        let mut rows = self.bindings.table(self.ws).with_line(name);
+        rows.find(|row| row.name() == name && is_listed(row))
     }
 
     /// Returns the label of a row in quotation marks, with its keys.
