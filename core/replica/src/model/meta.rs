@@ -127,7 +127,7 @@ impl Meta {
     pub fn tool_of(&self, word: &str) -> Option<&str> {
         let general = records::COMMAND.at(word).get(self).map(|(tool, _)| tool);
         general.or_else(|| {
-            let mut tools = records::LANGUAGE_COMMANDS.members(self);
+            let mut tools = records::LANGUAGE_COMMANDS.mentioning(word, self);
             let found = tools.find(|(tool, words)| words.contains(&word) && self.has_tool(tool));
             found.map(|(tool, _)| tool)
         })

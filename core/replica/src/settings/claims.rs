@@ -27,7 +27,7 @@ pub fn choose<'a>(
 ) -> Option<&'a str> {
     let meta = state.meta();
     let general = records::COMMAND.at(word).get(meta).map(|(tool, _)| tool);
-    for (tool, words) in records::LANGUAGE_COMMANDS.members(meta) {
+    for (tool, words) in records::LANGUAGE_COMMANDS.mentioning(word, meta) {
         // A tool for some languages gives them up while it recovers from a crash.
         let is_serving =
             || roles::has_roles(meta, tool) || records::TOOL_LANGUAGES.at(tool).get(meta).is_some();
