@@ -91,6 +91,8 @@ fn the_keys_are_those_of_the_editor_and_the_manifests() {
     for tool in &bundled_tools::TOOLS {
         home.install(tool.name);
     }
+    // That table has only the tools with a role.
+    home.install("task");
     home.ok(&["new", "main"]);
 
     let menu = Peer::follow(&home).wait(|peer| {
@@ -246,7 +248,10 @@ fn the_interfaces_are_current() {
         }
     }
     let interfaces = table(["Interface", "Purpose"], rows);
-    check_sections("docs/tools/reference/tool-interface.md", &[("interfaces", interfaces)]);
+    check_sections(
+        "docs/tools/reference/tool-interface.md",
+        &[("interfaces", interfaces)],
+    );
 }
 
 #[test]
