@@ -91,6 +91,9 @@ fn a_page_shares_only_with_viewers_and_ends_only_its_own_login() {
     assert_eq!(viewer.post("/logout", &own).status, 200);
     assert_eq!(viewer.refusal(), UNAUTHORIZED);
     owner.connect().0.ping();
+
+    assert_eq!(owner.post("/logout", &own).status, 200);
+    assert_eq!(user.status()[0]["links"], json!([]));
 }
 
 #[test]

@@ -93,7 +93,7 @@ async fn answer(mut stream: UnixStream, gateway: &Gateway) -> Option<UnixStream>
         .ok()?
         .ok()?;
     let answer = match serde_json::from_str(&line) {
-        Ok(Request::Link(options)) => gateway.add_link(options).map(Answer::Link),
+        Ok(Request::Link(options)) => gateway.add_link(options, None).map(Answer::Link),
         Ok(Request::Status) => Ok(Answer::Status(gateway.status())),
         Ok(Request::Revoke(id)) => gateway.revoke(id.as_deref()).map(Answer::Revoked),
         Ok(Request::Stop) => return Some(stream),

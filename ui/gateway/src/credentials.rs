@@ -5,6 +5,8 @@
 //! 2. Without TLS, logins end with the gateway. Once its port is free, another user can listen
 //!    there and receive both secrets from a page that reconnects. Only a gateway that replaces it
 //!    in an upgrade takes them over, and only if the port has been reserved in between.
+//! 3. What a page has shared ends with that page's login. Otherwise someone whose access is revoked
+//!    could go on watching through a link of their own.
 
 use std::collections::VecDeque;
 use std::io;
@@ -32,6 +34,9 @@ pub(crate) struct Grant {
     pub(crate) read_only: bool,
     /// The first second in which it is invalid. All times here are seconds since 1970.
     pub(crate) expires: u64,
+    /// The id of the login whose page has made the link.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    shared_by: Option<String>,
 }
 
 /// The result of a login, which is the only copy of its secrets.
@@ -133,6 +138,7 @@ impl Credentials {
     pub(crate) fn add_link(
         &mut self,
         options: LinkOptions,
+        sharer: Option<&Grant>,
         url: &str,
         now: u64,
     ) -> Result<Link, GatewayError> {
@@ -153,6 +159,7 @@ impl Credentials {
                 read_only: options.read_only,
                 // The current second is partly over.
                 expires: now + u64::from(options.seconds) + 1,
+                shared_by: sharer.map(|login| login.id.clone()),
             },
             token,
             _redirect: redirect.transpose()?,
@@ -167,7 +174,7 @@ impl Credentials {
     }
 
     /// Exchanges a link's token for a login. This replaces the secrets of the browser's earlier
-    /// login in the same role, whose cookie it is about to lose.
+    /// login in the same role, whose cookie it is about to lose, and takes over what that shared.
     pub(crate) fn log_in(
         &mut self,
         token: &str,
@@ -190,8 +197,18 @@ impl Credentials {
         let mut grant = self.links.remove(index).grant;
         let read_only = grant.read_only;
         grant.expires = now + LOGIN_SECONDS;
-        self.logins
-            .retain(|it| it.grant.read_only != read_only || !it.has_cookie(cookies));
+
+        let is_replaced =
+            |login: &mut Login| login.grant.read_only == read_only && login.has_cookie(cookies);
+        for old in Vec::from_iter(self.logins.extract_if(.., is_replaced)) {
+            let links = self.links.iter_mut().map(|link| &mut link.grant);
+            for shared in links.chain(self.logins.iter_mut().map(|login| &mut login.grant)) {
+                if shared.shared_by.as_ref() == Some(&old.grant.id) {
+                    shared.shared_by = Some(grant.id.clone());
+                }
+            }
+        }
+
         let ((cookie, cookie_blake3), (key, key_blake3)) = (Hashed::generate(), Hashed::generate());
         self.logins.push(Login {
             grant,
@@ -217,18 +234,13 @@ impl Credentials {
     /// Removes the link or login with an id, or all of them, and returns their ids. They are
     /// invalid even if the file cannot be updated.
     pub(crate) fn revoke(&mut self, id: Option<&str>) -> Result<Vec<String>, GatewayError> {
-        let is_meant = |grant: &Grant| id.is_none_or(|id| id == grant.id);
-        let grants = self.links().chain(self.logins()).filter(|it| is_meant(it));
-        let ids = grants.map(|grant| grant.id.clone()).collect();
-        self.links.retain(|it| !is_meant(&it.grant));
-        self.logins.retain(|it| !is_meant(&it.grant));
+        let ids = self.remove(|grant| id.is_none_or(|id| id == grant.id));
         self.save().map(|()| ids)
     }
 
     /// Forgets everything that has expired.
     pub(crate) fn expire(&mut self, now: u64) {
-        self.links.retain(|it| now < it.grant.expires);
-        self.logins.retain(|it| now < it.grant.expires);
+        self.remove(|grant| grant.expires <= now);
         self.failures
             .retain(|(_, time)| now < time + FAILURE_SECONDS);
     }
@@ -239,6 +251,30 @@ impl Credentials {
 
     pub(crate) fn logins(&self) -> impl Iterator<Item = &Grant> {
         self.logins.iter().map(|it| &it.grant)
+    }
+
+    /// Removes some links and logins with all that they have shared, and returns the ids.
+    fn remove(&mut self, is_meant: impl Fn(&Grant) -> bool) -> Vec<String> {
+        let grants = || self.links().chain(self.logins());
+        let meant = Vec::from_iter(
+            grants()
+                .filter(|grant| is_meant(grant))
+                .map(|grant| &grant.id),
+        );
+
+        // Only viewers' links are shared, and a viewer cannot share in turn.
+        let ends = |grant: &&Grant| {
+            meant.contains(&&grant.id)
+                || grant
+                    .shared_by
+                    .as_ref()
+                    .is_some_and(|id| meant.contains(&id))
+        };
+        let ids = Vec::from_iter(grants().filter(ends).map(|grant| grant.id.clone()));
+
+        self.links.retain(|link| !ids.contains(&link.grant.id));
+        self.logins.retain(|login| !ids.contains(&login.grant.id));
+        ids
     }
 
     fn save(&self) -> Result<(), GatewayError> {
@@ -298,13 +334,17 @@ mod tests {
     const PEER: IpAddr = IpAddr::V4(std::net::Ipv4Addr::LOCALHOST);
 
     fn token(credentials: &mut Credentials, read_only: bool) -> String {
+        shared_token(credentials, read_only, None)
+    }
+
+    fn shared_token(credentials: &mut Credentials, read_only: bool, by: Option<&Grant>) -> String {
         let options = LinkOptions {
             read_only,
             name: "ada".into(),
             seconds: 300,
             redirect_directory: None,
         };
-        let link = credentials.add_link(options, "", 0).unwrap().link;
+        let link = credentials.add_link(options, by, "", 0).unwrap().link;
         link.strip_prefix("#token=").unwrap().into()
     }
 
@@ -352,6 +392,26 @@ mod tests {
             [false, true, true, true]
         );
         assert!(all.check(&[&new.cookie], &viewer.key, 0).is_none());
+    }
+
+    #[test]
+    fn viewers_outlast_a_restart_and_a_new_login_of_their_sharer_but_not_its_end() {
+        let mut all = Credentials::default();
+        let [first, second, other] = [false, false, true].map(|role| token(&mut all, role));
+        all.log_in(&other, &[], PEER, 0).unwrap();
+        let old = all.log_in(&first, &[], PEER, 0).unwrap();
+        let sharer = all.check(&[&old.cookie], &old.key, 0).cloned();
+        let [used, _unused] = [(); 2].map(|()| shared_token(&mut all, true, sharer.as_ref()));
+        all.log_in(&used, &[], PEER, 0).unwrap();
+
+        all.inherit(&all.export(), &mut Vec::new());
+        let new = all.log_in(&second, &[&old.cookie], PEER, 0).unwrap();
+        let counts = |all: &Credentials| (all.links().count(), all.logins().count());
+        assert_eq!(counts(&all), (1, 3));
+
+        let id = all.check(&[&new.cookie], &new.key, 0).unwrap().id.clone();
+        assert_eq!(all.revoke(Some(&id)).unwrap().len(), 3);
+        assert_eq!(counts(&all), (0, 1));
     }
 
     #[test]

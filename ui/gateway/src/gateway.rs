@@ -67,10 +67,14 @@ impl Gateway {
         }
     }
 
-    pub(crate) fn add_link(&self, options: LinkOptions) -> Result<Link, GatewayError> {
+    pub(crate) fn add_link(
+        &self,
+        options: LinkOptions,
+        sharer: Option<&Grant>,
+    ) -> Result<Link, GatewayError> {
         self.credentials
             .borrow_mut()
-            .add_link(options, &self.site.url(), now())
+            .add_link(options, sharer, &self.site.url(), now())
     }
 
     pub(crate) fn log_in(

@@ -155,7 +155,7 @@ fn share(grant: &Grant, gateway: &Gateway) -> Response {
         seconds: SHARED_LINK_SECONDS,
         redirect_directory: None,
     };
-    match gateway.add_link(options) {
+    match gateway.add_link(options, Some(grant)) {
         Ok(link) => {
             let body = serde_json::json!({
                 "id": link.id,

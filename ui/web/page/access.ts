@@ -10,8 +10,8 @@ const SHARE_QUESTION =
   "Let someone watch this session? They will see its open files and terminals, except private " +
   "ones, until you revoke their access. They cannot change or run anything.";
 const LOG_OUT_QUESTION =
-  "Log this browser out? The session keeps running. To return, you need a new link from " +
-  "`apex web start`.";
+  "Log this browser out? The session keeps running, but links that you have shared here end. " +
+  "To return, you need a new link from `apex web start`.";
 const LOOPBACK_HOST = /^(localhost|127\.[\d.]+|\[::1\])$/;
 
 export async function share(): Promise<void> {
