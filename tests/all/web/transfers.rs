@@ -54,6 +54,14 @@ fn a_file_that_appears_during_an_upload_is_kept() {
 }
 
 #[test]
+fn a_file_with_another_hard_link_is_not_replaced() {
+    let user = User::new();
+    let (mut socket, file) = start(&user, &[]);
+    fs::hard_link(&file, file.with_file_name("b")).unwrap();
+    socket.transfer(&json!({ "replace": file }), "", "other hard links");
+}
+
+#[test]
 fn a_replacement_keeps_the_link_and_the_mode() {
     let user = User::new();
     let (mut socket, file) = start(&user, &[]);

@@ -2,7 +2,7 @@
 
 use std::fs::{self, File};
 use std::io;
-use std::os::unix::fs::OpenOptionsExt as _;
+use std::os::unix::fs::{MetadataExt as _, OpenOptionsExt as _};
 use std::path::{Path, PathBuf};
 
 use apex_sys::attributes::Attributes;
@@ -26,9 +26,19 @@ impl Upload {
     /// Starts the replacement of a file, or of a link's target, with its owner and permissions.
     pub(super) fn replacing(path: &Path) -> io::Result<Self> {
         let target = path.canonicalize()?;
-        if !target.is_file() {
+        let old = target.metadata()?;
+        if !old.is_file() {
             return Err(io::Error::other("only a regular file can be replaced"));
         }
+
+        // Writing in place is safe only with a backup, which the daemon makes and reports.
+        if old.nlink() > 1 {
+            return Err(io::Error::other(
+                "the file has other hard links, which would keep the old contents; delete it \
+                 first, or upload under another name",
+            ));
+        }
+
         // A rename alone would also replace a read-only file.
         let attributes = Attributes::of(&File::options().write(true).open(&target)?)?;
         let upload = Self::beside(target, true)?;
