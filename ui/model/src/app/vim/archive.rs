@@ -3,7 +3,7 @@
 //! Each item is a record of its own, and a UI writes only those that it has changed. Several UIs
 //! thus keep each other's items.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use apex_editing::clip::{Clip, Shape};
 use apex_replica::ids::{Millis, Shard, ViewId};
@@ -39,6 +39,9 @@ enum Item {
         name: char,
         shape: char,
         text: String,
+        /// The files that the text is from, in case one becomes private under a later UI.
+        #[serde(default)]
+        files: BTreeSet<String>,
     },
     Mark {
         name: char,
@@ -81,14 +84,14 @@ impl Archive {
         search: &mut Search,
     ) {
         let is_exiting = std::mem::take(&mut self.delays_exit) || ws.exit.is_some();
-        let is_due = self.due.take_if(|due| *due <= ws.now).is_some() || is_exiting;
+        let mut is_due = self.due.take_if(|due| *due <= ws.now).is_some() || is_exiting;
         if self.known.is_none() && ws.has_vim_keys() {
             self.known = load(ws, memory, commands, search);
         }
         if ws.has_vim_keys() && !ws.session.is_offline() {
             announce(ws);
         }
-        memory.registers.follow_privacy(ws.state());
+        is_due |= memory.registers.follow_privacy(ws.state());
         let histories = || {
             [
                 Item::Commands(latest(commands)),
@@ -172,11 +175,15 @@ fn load(
     memory.registers.source = None;
     for item in known.values().cloned() {
         match item {
-            Item::Register { name, shape, text } => {
+            Item::Register {
+                name,
+                shape,
+                text,
+                files,
+            } => {
                 let shape = SHAPES.iter().find(|it| it.0 == shape).map(|it| it.1);
-                memory
-                    .registers
-                    .set(name, Clip::new(text, shape.unwrap_or_default()).into());
+                let clip = Clip::new(text, shape.unwrap_or_default());
+                memory.registers.restore(name, clip, files);
             }
             Item::Mark {
                 name,
@@ -208,17 +215,18 @@ fn load(
 }
 
 fn items(ws: &Workspace, memory: &Memory) -> impl Iterator<Item = Item> {
-    let registers = memory
-        .registers
-        .lasting()
-        .filter(|(_, clip)| clip.text().len() <= REGISTER_LEN_MAX);
-    let registers = registers.map(|(name, clip)| Item::Register {
+    let registers = memory.registers.lasting().filter(|(_, clip, files)| {
+        let names_len: usize = files.iter().map(String::len).sum();
+        clip.text().len().max(names_len) <= REGISTER_LEN_MAX
+    });
+    let registers = registers.map(|(name, clip, files)| Item::Register {
         name,
         shape: SHAPES
             .iter()
             .find(|it| it.1 == clip.shape())
             .map_or('c', |it| it.0),
         text: clip.text().into(),
+        files: files.clone(),
     });
     let marks = memory
         .marks

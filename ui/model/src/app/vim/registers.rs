@@ -6,6 +6,7 @@ use std::rc::Rc;
 use crate::app::failure::Result;
 use apex_editing::clip::{Clip, Shape};
 use apex_replica::ids::BufferId;
+use apex_replica::model::entry::BufferKind;
 use apex_replica::model::state::State;
 use apex_replica::small_map::SmallMap;
 
@@ -30,6 +31,8 @@ struct Contents {
     clip: Rc<Clip>,
     is_transient: bool,
     sources: BTreeSet<BufferId>,
+    /// The names that those have had, by which they are found once they are opened again.
+    files: BTreeSet<String>,
 }
 
 /// The command that fills a register.
@@ -66,18 +69,41 @@ impl Registers {
         self.clips.iter().map(|(name, it)| (*name, &*it.clip))
     }
 
-    /// Returns those that may outlive this UI.
-    pub(super) fn lasting(&self) -> impl Iterator<Item = (char, &Clip)> {
-        self.iter().filter(|(name, _)| {
-            !self.clips[name].is_transient && check_writable(Some(*name)).is_ok()
-        })
+    /// Returns those that may outlive this UI, each with the files that its text is from.
+    pub(super) fn lasting(&self) -> impl Iterator<Item = (char, &Clip, &BTreeSet<String>)> {
+        self.clips
+            .iter()
+            .filter(|(name, contents)| {
+                !contents.is_transient && check_writable(Some(**name)).is_ok()
+            })
+            .map(|(name, contents)| (*name, &*contents.clip, &contents.files))
     }
 
-    /// Notes the text of buffers that have become private since it was copied.
-    pub(super) fn follow_privacy(&mut self, state: &State) {
-        for contents in self.clips.values_mut() {
-            contents.is_transient |= contents.sources.iter().any(|id| state.is_confidential(*id));
+    /// Sets a register that an earlier UI has stored.
+    pub(super) fn restore(&mut self, name: char, clip: Clip, files: BTreeSet<String>) {
+        let contents = Contents {
+            clip: clip.into(),
+            is_transient: false,
+            sources: BTreeSet::new(),
+            files,
+        };
+        self.clips.insert(name, contents);
+    }
+
+    /// Notes the text of buffers that have become private since it was copied. Returns whether it
+    /// has found any.
+    pub(super) fn follow_privacy(&mut self, state: &State) -> bool {
+        let mut has_found = false;
+        for contents in self
+            .clips
+            .values_mut()
+            .filter(|contents| !contents.is_transient)
+        {
+            contents.follow_sources(state);
+            contents.is_transient = contents.sources.iter().any(|id| state.is_confidential(*id));
+            has_found |= contents.is_transient;
         }
+        has_found
     }
 
     /// Sets one register. A capital letter appends to the small one.
@@ -91,6 +117,7 @@ impl Registers {
                 .copied()
                 .chain(self.source)
                 .collect(),
+            files: old.map(|old| old.files.clone()).unwrap_or_default(),
             is_transient: self.is_transient || old.is_some_and(|it| it.is_transient),
             clip: old
                 .map(|old| joined(&old.clip, &clip).into())
@@ -111,6 +138,7 @@ impl Registers {
             let mut moved = Some(Contents {
                 clip: Rc::clone(clip),
                 sources: BTreeSet::from_iter(self.source),
+                files: BTreeSet::new(),
                 is_transient: self.is_transient,
             });
             for number in '1'..='9' {
@@ -127,6 +155,22 @@ impl Registers {
         let new = self.clips[&name.to_ascii_lowercase()].clone();
         self.clips.insert(UNNAMED, new);
         true
+    }
+}
+
+impl Contents {
+    fn follow_sources(&mut self, state: &State) {
+        let open = self
+            .files
+            .iter()
+            .filter_map(|name| state.buffer_named(name));
+        self.sources.extend(open);
+
+        for buffer in self.sources.iter().filter_map(|id| state.buffer(*id)) {
+            if buffer.kind() == BufferKind::File && !self.files.contains(buffer.name()) {
+                self.files.insert(buffer.name().into());
+            }
+        }
     }
 }
 

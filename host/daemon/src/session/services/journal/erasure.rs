@@ -11,7 +11,7 @@ use apex_replica::journal::Item;
 use apex_replica::log::Record;
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::{BufferKind, BufferOp, MetaOp, Op};
-use apex_replica::model::records::{AWAITED, PRIVATE, SECRET_BUFFER};
+use apex_replica::model::records::{AWAITED, PRIVATE, SECRET_BUFFER, VIM_MEMORY};
 use apex_replica::model::state::State;
 use apex_replica::replica::windows::tags;
 
@@ -71,6 +71,12 @@ impl Erasure {
                 let is_urgent =
                     SECRET_BUFFER.parameter(key).is_some() || AWAITED.parameter(key).is_some();
                 (is_urgent && self.due_at.is_some()).then_some(0)
+            }
+            // A UI removes a register when the file that it quotes becomes private.
+            (Op::Buffer(BufferOp::Setting { key, value: None }), _)
+                if VIM_MEMORY.parameter(key).is_some() =>
+            {
+                Some(GATHER_MS)
             }
             (Op::Buffer(BufferOp::Setting { key, .. }), Shard::Buffer(id)) => {
                 (key == PRIVATE.key() && self.blank.insert(id)).then_some(0)
@@ -199,6 +205,19 @@ mod tests {
         session.close(c, 20_000);
         session.append(SECRET_BUFFER.at(c).clear().into(), 20_000);
         assert!(session.is_due(20_000));
+    }
+
+    #[test]
+    fn a_removed_register_causes_a_rewrite() {
+        let mut session = Session::new();
+        let top = session.open("top", 0);
+        let register = VIM_MEMORY.at("register.a");
+        for (change, is_due) in [(register.set("text"), false), (register.clear(), true)] {
+            let node = session.ctx.authority.node_mut();
+            node.append_buffer(top, change.into()).unwrap();
+            session.append(MetaOp::Label("main".into()), 0);
+            assert_eq!(session.is_due(GATHER_MS), is_due);
+        }
     }
 
     #[test]

@@ -20,6 +20,13 @@ fn a_ui_stores_its_memory_when_it_exits() {
     let mut found = stored(&world);
     let mut expected: BTreeMap<String, String> = serde_json::from_str(FIXTURE).unwrap();
     expected.remove("vim.1.commands");
+    // The fixture has the form in which a register does not name its files.
+    for (_, value) in expected
+        .iter_mut()
+        .filter(|(key, _)| key.contains("register"))
+    {
+        value.insert_str(value.len() - "}}".len(), r#","files":["/t/f"]"#);
+    }
     assert!(
         found
             .remove("vim.1.commands")
@@ -94,6 +101,23 @@ fn a_register_is_removed_when_its_file_becomes_private() {
     world.pass(2000);
     let empty_history = ("vim.1.commands".into(), r#"{"commands":[]}"#.into());
     assert_eq!(stored(&world), BTreeMap::from([empty_history]));
+}
+
+#[test]
+fn an_earlier_uis_register_is_removed_at_once_when_its_file_becomes_private() {
+    let (mut world, _) = with_file("/t/f", "|secret\nb\n");
+    world.vim(0, "\"add:w<CR>:bd<CR>:e /t/g<CR>ipublic<Esc>\"pyy");
+    world.event(0, Event::Quit);
+    assert!(stored(&world)["vim.1.register.a"].contains("secret"));
+
+    world.join(80, 24, Takeover::Transfer);
+    world.vim(1, ":e /t/f<CR>");
+    world.input(1, Input::command("Private".to_owned()));
+    let stored = format!("{:?}", stored(&world));
+    assert!(
+        stored.contains("public") && !stored.contains("secret"),
+        "{stored}"
+    );
 }
 
 #[test]
