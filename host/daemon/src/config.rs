@@ -135,6 +135,12 @@ impl Paths {
         self.config_dir.join(settings_file::NAME)
     }
 
+    /// Returns the user's plumbing rules.
+    #[must_use]
+    pub fn plumbing(&self) -> PathBuf {
+        self.config_dir.join("plumbing.toml")
+    }
+
     /// Returns the user's grants.
     #[must_use]
     pub fn grants(&self) -> PathBuf {

@@ -410,7 +410,7 @@ impl Session {
             Input::Connect(connection, peer) => {
                 self.journal.refresh_warnings(ctx);
                 self.settings.reload(ctx);
-                plumbing::refresh(ctx, &self.config.settings_path);
+                plumbing::refresh(ctx, &self.config.plumbing_path);
                 ctx.clients.connect(connection, peer);
             }
             Input::Caller(connection, caller) => self.callers.connect(connection, caller),
@@ -453,6 +453,7 @@ impl Session {
                 let _ = reply.send(());
             }
             Input::ReloadSettings => self.settings.reload(ctx),
+            Input::ReloadPlumbing => plumbing::refresh(ctx, &self.config.plumbing_path),
             Input::FileMoved(moved) => self.files.follow(moved),
             Input::Rename(label) => {
                 ctx.append_meta(MetaOp::Label(label));
@@ -940,6 +941,7 @@ const fn needs_journal(input: &Input) -> bool {
         | Input::LongCallBegan(..)
         | Input::LongCallEnded(..)
         | Input::ReloadSettings
+        | Input::ReloadPlumbing
         | Input::Surrender(_)
         | Input::VerifyJournal(_) => true,
         Input::Follow(_)

@@ -52,6 +52,8 @@ pub enum Input {
     VerifyJournal(oneshot::Sender<()>),
     /// The settings file may have changed.
     ReloadSettings,
+    /// The file of plumbing rules may have changed.
+    ReloadPlumbing,
     /// Another session has renamed a file or directory.
     FileMoved(Move),
     Rename(String),

@@ -92,6 +92,7 @@ struct Daemon {
     unreadable: BTreeMap<PathBuf, String>,
     state_watch: StateWatch,
     settings_watch: FileWatch,
+    plumbing_watch: FileWatch,
     settings_writer: settings_file::Writer,
 }
 
@@ -134,6 +135,7 @@ async fn serve(
     let mut daemon = Daemon {
         state_watch: StateWatch::new(config.paths.sessions()),
         settings_watch: FileWatch::new(config.paths.settings()),
+        plumbing_watch: FileWatch::new(config.paths.plumbing()),
         settings_writer: settings_file::Writer::default(),
         config,
         listener,
@@ -189,6 +191,11 @@ impl Daemon {
                 () = self.settings_watch.change() => {
                     for session in self.sessions.handles() {
                         session.post(queue::Input::ReloadSettings);
+                    }
+                }
+                () = self.plumbing_watch.change() => {
+                    for session in self.sessions.handles() {
+                        session.post(queue::Input::ReloadPlumbing);
                     }
                 }
                 () = sleep_until(idle_at), if idle_end.is_some() => {
@@ -401,6 +408,7 @@ impl Daemon {
             is_assigned: false,
             defers_tools: false,
             settings_path: paths.settings(),
+            plumbing_path: paths.plumbing(),
             rescue_dirs: paths.rescued(),
             filters_dir: paths.filters(),
             diverged_dir: paths.diverged(),

@@ -29,6 +29,7 @@ pub(crate) struct Config {
     /// Whether its tools start only with its first client.
     pub(crate) defers_tools: bool,
     pub(crate) settings_path: PathBuf,
+    pub(crate) plumbing_path: PathBuf,
     /// Where unsaved text goes if the session stops without a journal: the first that has room.
     pub(crate) rescue_dirs: [PathBuf; 2],
     pub(crate) filters_dir: PathBuf,

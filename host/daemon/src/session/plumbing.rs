@@ -43,8 +43,8 @@ impl Entry {
 }
 
 /// Makes the session's rules equal to the file's. Rules in an imported session are thus dropped.
-pub(super) fn refresh(ctx: &mut Context, settings_path: &Path) {
-    let rules = read(&settings_path.with_file_name("plumbing.toml"));
+pub(super) fn refresh(ctx: &mut Context, path: &Path) {
+    let rules = read(path);
     let warning = rules.as_ref().err().map(|error| format!("{error:.1000}"));
     for change in PLUMBING_RULE.mirror(ctx.state().meta(), &rules.unwrap_or_default()) {
         ctx.append_meta(change.into());

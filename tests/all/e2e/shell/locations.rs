@@ -137,12 +137,17 @@ fn urls_and_rules_open_browsers_files_and_commands() {
     in_window(&home, "/a", &["look", "note x"]);
     assert_eq!(current(&home), "notes/x.md:2:1");
 
+    // The file is read again although no client connects.
+    let mut peer = apex_tests::harness::Peer::follow(&home);
     write(
         &home,
         "../config/apex/plumbing.toml",
         "[[rule]]\npattern = '('\nurl = 'a:'",
     );
-    let peer = apex_tests::harness::Peer::follow(&home);
-    let mut notices = peer.state().meta().notices.values();
-    assert!(notices.any(|notice| notice.text.contains("plumbing.toml:2: invalid pattern")));
+    peer.wait(|peer| {
+        let mut notices = peer.state().meta().notices.values();
+        let is_reported =
+            notices.any(|notice| notice.text.contains("plumbing.toml:2: invalid pattern"));
+        is_reported.then_some(())
+    });
 }
