@@ -161,7 +161,7 @@ struct Arguments {
     /// Opens the session only to look at it, until you press F2.
     #[arg(long, conflicts_with = "steal")]
     watch: bool,
-    /// Takes every lease from the other UIs at once, without waiting for them to hand it over.
+    /// Takes over at once, without waiting for the other UIs' remaining edits.
     #[arg(long)]
     steal: bool,
     /// Views an existing session, without the right to change or run anything.
