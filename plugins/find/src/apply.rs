@@ -1,7 +1,8 @@
 //! The `Apply` command: loads the files of the edited results and changes them in one proposal.
 //!
-//! Nobody can look through thousands of unsaved files. A larger replacement therefore changes the
-//! closed ones on disk, after a question, and only once the timeline can take all of them back.
+//! `Apply --save` changes the closed files on disk instead, and only once the timeline can take all
+//! of them back. Nobody can look through thousands of unsaved files, so a larger replacement does
+//! the same after a question.
 
 mod disk;
 
@@ -23,6 +24,8 @@ use crate::outline::{Guard, Outline};
 use crate::results::{Edit, HEADER_MARK, label};
 use crate::windows::{Windows, mark_as_applied};
 
+/// The argument that saves the closed files, without opening them.
+const SAVE: &str = "--save";
 /// The most files that are changed in their windows.
 const FILE_COUNT_MAX: usize = 1000;
 /// The most lines of output about what was skipped.
@@ -116,16 +119,29 @@ impl Apply {
         let plans = plans(folders, &by_file);
 
         let (mut stage, mut on_disk) = (Stage::Loading, DiskEdits::default());
-        if by_file.len() > FILE_COUNT_MAX && matches!(request.source, Source::Review(_)) {
+        let is_review = matches!(request.source, Source::Review(_));
+        let wants_saving = call.arguments() == SAVE;
+        if wants_saving && !is_review {
+            return Err(Error::failed(format!(
+                "Apply {SAVE} works only in a search panel; choose `Apply` and then `Putall`"
+            )));
+        }
+
+        let is_too_many = by_file.len() > FILE_COUNT_MAX;
+        if is_review && (wants_saving || is_too_many) && !plans.is_empty() {
             let [plan] = &plans[..] else {
                 return Err(Error::failed(format!(
-                    "Apply changes more than {FILE_COUNT_MAX} files only in one folder; \
-                     choose one with in:FOLDER"
+                    "Apply saves files, or changes more than {FILE_COUNT_MAX}, only in one \
+                     folder; choose one with in:FOLDER"
                 )));
             };
+
             let closed = take_closed(folders, &mut by_file, &request.guards);
-            if by_file.len() <= FILE_COUNT_MAX {
-                stage = Stage::Asking(ask_to_write(&call, &plan.directory, closed.len())?);
+            if by_file.len() <= FILE_COUNT_MAX && !closed.is_empty() {
+                directories::check_writable(&plan.directory)?;
+                if !wants_saving {
+                    stage = Stage::Asking(ask_to_write(&call, closed.len())?);
+                }
                 on_disk = DiskEdits::new(&folders.base, closed);
             }
         }
@@ -451,9 +467,7 @@ fn take_closed(
     by_file.extract_if(.., is_closed).collect()
 }
 
-fn ask_to_write(call: &Call, root: &str, file_count: usize) -> Result<u64> {
-    directories::check_writable(root)?;
-
+fn ask_to_write(call: &Call, file_count: usize) -> Result<u64> {
     let question = Question {
         title: format!("Replace in {} on disk?", count(file_count, "closed file")),
         detail: "That is too many to open, so they are saved at once. Undo does not reach them, \

@@ -28,12 +28,8 @@ const KEYS: [(&str, &str); 6] = [
     ("Alt-R", "GrepRow regex"),
 ];
 /// The keys of a panel that replaces.
-const APPLY_KEYS: [(&str, &str); 1] = [("a", "Apply")];
-const COMPARISON_KEYS: [(&str, &str); 3] = [
-    ("Space", "LeaveOut"),
-    ("a", "Apply"),
-    ("q", "GrepReplace --cancel"),
-];
+const APPLY_KEYS: [(&str, &str); 2] = [("a", "Apply"), ("Shift-A", "Apply --save")];
+const COMPARISON_KEYS: [(&str, &str); 2] = [("Space", "LeaveOut"), ("q", "GrepReplace --cancel")];
 
 /// The command that has opened a panel, which decides its name and its place.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -222,7 +218,10 @@ impl Review {
         }
 
         comparisons::follow_rows(&self.name, "GrepReplace --show")?;
-        bind(self.comparison_name(), &COMPARISON_KEYS)?;
+        bind(
+            self.comparison_name(),
+            &[APPLY_KEYS, COMPARISON_KEYS].concat(),
+        )?;
         bind(self.name.clone(), &[&APPLY_KEYS[..], &KEYS].concat())
     }
 

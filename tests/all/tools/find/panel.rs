@@ -86,6 +86,38 @@ fn closing_a_panel_closes_its_comparison() {
 }
 
 #[test]
+fn saving_a_replacement_opens_no_file_and_the_timeline_takes_it_back() {
+    let home = Home::new();
+    let closed = ["a", "b"].map(|name| home.file(name, b"the old text\r\n"));
+    let start = home.file("start", b"old start\n");
+    home.commit_files();
+    home.ok(&["trust"]);
+    let on_disk = || {
+        closed
+            .each_ref()
+            .map(|path| fs::read_to_string(path).unwrap())
+    };
+
+    let mut editor = Editor::open(home, "find", &start);
+    editor.command("GrepReplace old");
+    editor.ui.keys("new\r");
+    editor.ui.wait_for("3 of 3 changes");
+    editor.ui.keys("A");
+    editor.ui.wait_for("Changed 3 lines in 3 files");
+
+    let home = &editor.home;
+    assert_eq!(on_disk(), ["the new text\r\n"; 2]);
+    assert_eq!(home.ok(&["cat", "start"]), "new start\n");
+    assert_eq!(fs::read_to_string(&start).unwrap(), "old start\n");
+    assert!(!home.ok(&["window", "ls"]).contains("files/b"));
+
+    let id = home.json(&["history", "timeline", "--json"])[0]["id"].to_string();
+    home.ok(&["history", "undo", &id, "--yes"]);
+    assert_eq!(on_disk(), ["the old text\r\n"; 2]);
+    assert_eq!(home.ok(&["cat", "start"]), "old start\n");
+}
+
+#[test]
 fn an_interrupted_replacement_is_reported_and_can_be_finished() {
     let home = Home::new();
     let paths = Vec::from_iter((1000..3500).map(|number| home.file(&number.to_string(), b"old\n")));
@@ -108,7 +140,7 @@ fn an_interrupted_replacement_is_reported_and_can_be_finished() {
 
     let patience = Patience::new();
     while fs::read(&paths[0]).unwrap() == b"old\n" {
-        patience.check_without_pause(|| "nothing is replaced".into());
+        patience.check_briefly(|| "nothing is replaced".into());
     }
     kill_process(daemon, Signal::KILL).unwrap();
 
