@@ -3,6 +3,7 @@
 
 mod conditions;
 mod config;
+mod fingerprint;
 mod index;
 pub(crate) mod objects;
 pub(crate) mod plumbing;

@@ -23,7 +23,7 @@ const ENTRY_COUNT_MAX: usize = 200_000;
 /// The most entries that are read in one ignored directory, which may hold a whole build.
 const IGNORED_COUNT_MAX: usize = 1000;
 /// A file that has changed this shortly before can change again and keep its stamp.
-const SETTLED_MS: u64 = 3000;
+pub(super) const SETTLED_MS: u64 = 3000;
 
 struct Reader<'a> {
     survey: &'a Survey<'a>,

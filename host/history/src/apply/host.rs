@@ -131,6 +131,10 @@ pub trait Git {
     /// Returns true only if its state is known to be as in the project's newest snapshot.
     fn is_unchanged(&self) -> bool;
 
+    /// Returns a value that differs after any change to its state, without running git. There is
+    /// none shortly after a change.
+    fn fingerprint(&self, now_ms: u64) -> Option<[u8; 32]>;
+
     /// Reads the regular files with these names, and those in the directories with these names.
     /// One that is too large has no contents.
     fn read_files(&self, names: &[&str]) -> io::Result<BTreeMap<String, Option<Vec<u8>>>>;

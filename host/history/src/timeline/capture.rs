@@ -15,7 +15,7 @@ use crate::error::{HistoryError, Result};
 use crate::model::hash::{hash, is_git_object_of};
 use crate::model::ids::VersionId;
 use crate::model::paths::Paths;
-use crate::model::repository::GitState;
+use crate::model::repository::{GIT_NAME, GitState};
 use crate::model::snapshot::{Captured, Extent, Snapshot};
 use crate::model::tree::{Entry, Gap, Kind, Source, Tree};
 use crate::service::timeline::{Provenance, Start, Timeline};
@@ -186,7 +186,13 @@ impl Capture<'_> {
             return previous.repository.clone();
         }
 
-        let state = git::read::state(git);
+        // An operation that may change the repository always asks git itself.
+        let is_about_files = self.paths.is_confined && !self.paths.named.covers(GIT_NAME);
+        let state = if is_about_files {
+            git::read::remembered_state(git)
+        } else {
+            git::read::state(git)
+        };
         state
             .inspect_err(|error| tracing::debug!("cannot read git's state: {error}"))
             .ok()

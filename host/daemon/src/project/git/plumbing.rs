@@ -13,7 +13,8 @@ use apex_history::apply::host::Git;
 use apex_history::timeline::commands::CLOCK_TICK;
 use rustix::fs::Access;
 
-use super::{Config, PROGRAM, Repository};
+use super::{Config, PROGRAM, Repository, fingerprint};
+use crate::project::survey::SETTLED_MS;
 use crate::storage::files::{name_of, path_of};
 
 /// Git waits for ever if one of its files is a named pipe.
@@ -130,6 +131,10 @@ impl Git for Plumbing {
 
     fn is_unchanged(&self) -> bool {
         self.is_unchanged
+    }
+
+    fn fingerprint(&self, now_ms: u64) -> Option<[u8; 32]> {
+        fingerprint::of(&self.root, now_ms.saturating_sub(SETTLED_MS))
     }
 
     fn read_files(&self, names: &[&str]) -> io::Result<BTreeMap<String, Option<Vec<u8>>>> {

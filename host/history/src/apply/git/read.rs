@@ -2,8 +2,10 @@
 //! signature, so none runs a program that the project names.
 
 use std::collections::BTreeMap;
+use std::sync::{Mutex, PoisonError};
 
 use crate::apply::host::Git;
+use crate::clock::now_ms;
 use crate::error::Result;
 use crate::model::paths::PathSet;
 use crate::model::repository::{GitState, GitStop, IndexEntry, IndexPairs, IndexStage, Stash, Tip};
@@ -43,6 +45,27 @@ pub(crate) struct IndexList {
     pub(crate) entries: BTreeMap<String, IndexEntry>,
     /// The letters of `git ls-files -v`, which show the flags of an entry.
     pub(super) tags: BTreeMap<String, u8>,
+}
+
+/// Like [`state`], but runs git only if its files have changed since the previous call.
+pub(crate) fn remembered_state(git: &dyn Git) -> Result<GitState> {
+    // A tool changes files in a row, and each change takes two snapshots.
+    static LAST: Mutex<Option<([u8; 32], GitState)>> = Mutex::new(None);
+    let last = || LAST.lock().unwrap_or_else(PoisonError::into_inner);
+
+    // This comes first, so that a change while git runs makes the next fingerprint differ.
+    let Some(fingerprint) = git.fingerprint(now_ms()) else {
+        return state(git);
+    };
+    if let Some((known, state)) = &*last()
+        && *known == fingerprint
+    {
+        return Ok(state.clone());
+    }
+
+    let state = state(git)?;
+    *last() = Some((fingerprint, state.clone()));
+    Ok(state)
 }
 
 pub(crate) fn state(git: &dyn Git) -> Result<GitState> {
