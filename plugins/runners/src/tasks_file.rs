@@ -14,6 +14,9 @@ use crate::shell::{self, quote};
 use crate::variables::Variables;
 use crate::{disk, lenient_types, managers, vscode};
 
+/// What `tsc --watch` prints after each compilation, for which VS Code has a built-in matcher.
+const TSC_WATCH_PATTERN: &str = r"Watching for file changes\.";
+
 lenient_types! {
     pub struct TasksFile {
         tasks: OneOrMany<Preserved<Task>>,
@@ -36,6 +39,8 @@ lenient_types! {
         detail: String,
         hide: bool,
         is_background: bool,
+        /// Names of matchers, or objects that define them.
+        problem_matcher: OneOrMany<Value>,
         /// Labels, or objects that describe a script.
         depends_on: OneOrMany<Value>,
         depends_order: String,
@@ -64,6 +69,8 @@ pub struct TaskStep {
     pub program: Program,
     /// Whether it keeps running, as a watcher does.
     pub is_background: bool,
+    /// A regular expression for the line with which such a program says that it is ready.
+    pub ready_pattern: Option<String>,
     /// Steps with the same number can run at the same time, after those with lower ones.
     pub stage: usize,
 }
@@ -81,6 +88,16 @@ impl Task {
         let of_script = || Some(format!("npm: {}", self.script.as_ref()?));
         let of_command = || Some(self.command.0.first()?.value.clone());
         self.label.clone().or_else(of_script).or_else(of_command)
+    }
+
+    fn ready_pattern(&self) -> Option<String> {
+        self.problem_matcher.iter().find_map(|matcher| {
+            let own = &matcher["background"]["endsPattern"];
+            let own = own.get("regexp").unwrap_or(own).as_str();
+            let is_tsc = *matcher.get("base").unwrap_or(matcher) == "$tsc-watch";
+            own.or(is_tsc.then_some(TSC_WATCH_PATTERN))
+                .map(String::from)
+        })
     }
 
     fn matches(&self, label: &str) -> bool {
@@ -132,6 +149,7 @@ impl TasksFile {
                     label,
                     program: expansion.command(words, &task)?,
                     is_background: task.is_background,
+                    ready_pattern: task.ready_pattern(),
                     stage,
                 });
             }

@@ -41,6 +41,7 @@ pub async fn prepare(call: &Call, task: Task, mut answers: Answers) -> Result<Op
                 label: task.label.clone(),
                 program: Program::new(&[], &task.directory).arguments(&words),
                 is_background: false,
+                ready_pattern: None,
                 stage: 0,
             }]
         }

@@ -4,6 +4,12 @@ use apex_sdk::program::Program;
 use runners::shell;
 use runners::tasks_file::TaskStep;
 
+/// Opens a pipe without a name as descriptor 3, on which watchers report whether they are ready.
+const OPEN_REPORTS: &str =
+    r#"pipe=$(mktemp -u) && mkfifo -m 600 "$pipe" && exec 3<>"$pipe" && rm "$pipe" || exit"#;
+/// Waits for one such report.
+const AWAIT_REPORT: &str = r#"read -r code <&3 && [ "$code" = 0 ] || exit 1"#;
+
 pub struct Script<'a> {
     pub label: &'a str,
     /// That of the terminal.
@@ -13,7 +19,8 @@ pub struct Script<'a> {
 }
 
 impl Script<'_> {
-    /// Runs the stages in turn until a step fails. A watcher runs beside the later stages.
+    /// Runs the stages in turn until a step fails. A watcher runs beside the later stages, which
+    /// start once it is ready.
     pub fn text(&self, steps: &[TaskStep]) -> String {
         let mut lines = vec![
             format!(r"printf '\033]2;%s\007' {}", printable(self.label)),
@@ -24,17 +31,33 @@ impl Script<'_> {
         for stage in steps.chunk_by(|one, next| one.stage == next.stage) {
             let is_watcher = |step: &&TaskStep| step.is_background && step.label != self.label;
             let (watchers, others): (Vec<_>, Vec<_>) = stage.iter().partition(is_watcher);
-            lines.extend(watchers.iter().map(|step| self.command(step) + " &"));
+            let is_last = steps
+                .last()
+                .is_some_and(|last| last.stage == stage[0].stage);
+
+            let mut awaited_count = 0;
+            for step in watchers {
+                let Some(pattern) = step.ready_pattern.as_ref().filter(|_| !is_last) else {
+                    lines.push(self.command(step) + " &");
+                    continue;
+                };
+                if awaited_count == 0 {
+                    lines.push(OPEN_REPORTS.into());
+                }
+                lines.push(self.reporting_command(step, pattern) + " &");
+                awaited_count += 1;
+            }
 
             // Only a program in the foreground can read the terminal.
             if let [only] = others[..] {
                 lines.push(self.command(only) + " || exit");
-                continue;
+            } else {
+                for (index, step) in others.iter().enumerate() {
+                    lines.push(format!("{} & job{index}=$!", self.command(step)));
+                }
+                lines.extend((0..others.len()).map(|index| format!("wait $job{index} || exit")));
             }
-            for (index, step) in others.iter().enumerate() {
-                lines.push(format!("{} & job{index}=$!", self.command(step)));
-            }
-            lines.extend((0..others.len()).map(|index| format!("wait $job{index} || exit")));
+            lines.extend(vec![AWAIT_REPORT.into(); awaited_count]);
         }
 
         // A task without a command of its own lasts as long as its watchers.
@@ -42,6 +65,27 @@ impl Script<'_> {
             lines.push("wait".into());
         }
         lines.join("\n")
+    }
+
+    /// Returns a pipeline that runs a watcher, and reports when a line of its output matches.
+    fn reporting_command(&self, step: &TaskStep, pattern: &str) -> String {
+        // Python would hold back what it writes to a pipe.
+        let watcher = format!("(export PYTHONUNBUFFERED=1; {}) 2>&1", self.command(step));
+        let show = "tee -a /dev/stderr";
+
+        // The first lines are this script's, and the command line in them can match the pattern.
+        let own_count = if step.program.directory == self.directory {
+            1
+        } else {
+            2
+        };
+        let plain = format!(r"sed -u '1,{own_count}d; s/\x1b\[[0-9;?]*[A-Za-z]//g'");
+
+        // Perl's syntax is the closest to JavaScript's. `cat` keeps the watcher's pipe open.
+        let search = format!("grep -aqP -e {}", shell::quote(pattern));
+        let failure = say(&format!("{} has not printed its endsPattern", step.label));
+        let report = format!("if {search}; then echo 0 >&3; else {failure}; echo 1 >&3; fi");
+        format!("{watcher} | {show} | {plain} | {{ {report}; exec cat >/dev/null; }}")
     }
 
     fn command(&self, step: &TaskStep) -> String {
@@ -114,6 +158,7 @@ mod tests {
             label: "step".into(),
             program: Program::new(words, directory).variables(&[("A".into(), "'$(a)".into())]),
             is_background: false,
+            ready_pattern: None,
             stage: *stage,
         });
         let script = Script {
@@ -171,9 +216,39 @@ mod tests {
                 label: "step".into(),
                 program: Program::new(&["sh", "-c", line], "/"),
                 is_background: false,
+                ready_pattern: None,
                 stage: 0,
             });
             assert!(command.contains(&say(&format!("$ {shown}"))), "{command}");
+        }
+    }
+
+    #[test]
+    fn a_later_stage_starts_only_once_a_watcher_is_ready() {
+        let step = |stage, line: &str| TaskStep {
+            label: format!("step {stage}"),
+            program: Program::new(&["sh", "-c", line], "/"),
+            is_background: stage == 0,
+            ready_pattern: Some(r"ready in \d+".into()),
+            stage,
+        };
+        let script = Script {
+            label: "step 1",
+            directory: "/",
+            has_password: false,
+        };
+
+        for (watcher, code) in [
+            (r"printf 'ready in \033[1m12\n'; seq 30000", 7),
+            ("echo starting # ready in 1", 1),
+        ] {
+            let text = script.text(&[step(0, watcher), step(1, "exit 7")]);
+            let mut shell = std::process::Command::new("sh");
+            let output = shell.args(["-c", &text]).output().unwrap();
+
+            assert_eq!(output.status.code(), Some(code), "{text}");
+            let last = if code == 7 { "\n30000\n" } else { "starting\n" };
+            assert!(output.stderr.ends_with(last.as_bytes()), "{text}");
         }
     }
 

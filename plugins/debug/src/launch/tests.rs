@@ -206,6 +206,25 @@ fn dependencies_share_a_stage_unless_they_are_in_sequence() {
 }
 
 #[test]
+fn a_problem_matcher_says_when_a_task_is_ready() {
+    let tsc = Some(r"Watching for file changes\.");
+    let ends = |pattern| json!({"base": "$tsc-watch", "background": {"endsPattern": pattern}});
+    for (matcher, expected) in [
+        (json!("$tsc-watch"), tsc),
+        (json!({"base": "$tsc-watch"}), tsc),
+        (ends(json!("up")), Some("up")),
+        (json!(["$gcc", ends(json!({"regexp": "up"}))]), Some("up")),
+        (json!([]), None),
+    ] {
+        let task = json!({"label": "a", "command": "a", "problemMatcher": matcher});
+        let file: TasksFile = read(&json!({"tasks": [task]}));
+
+        let steps = file.steps("a", &variables("")).unwrap();
+        assert_eq!(steps[0].ready_pattern.as_deref(), expected);
+    }
+}
+
+#[test]
 fn a_task_has_several_forms_and_runs_beside_bad_ones() {
     let file = json!({"options": 1, "linux": {"options": {"env": {"JOBS": 2}}}, "tasks": [
         null,
