@@ -76,6 +76,6 @@ pub use outline::Item;
 pub use package::{Invocation, Package, Source};
 pub use runner::{Debugging, Format, Naming, Pattern, Runner, is_named};
 pub use saving::save_project;
-pub use setup::Setup;
+pub use setup::{Setup, with_options};
 pub use test_script::Extent;
 pub use trust::{await_trust, check_trust, is_undecided};

@@ -214,6 +214,15 @@ impl Setup {
     }
 }
 
+/// Adds options, of which there must be at least one, to a runner's arguments.
+pub fn with_options(arguments: &[String], options: &[String]) -> Vec<String> {
+    // The options have a separator for the case that the arguments have none.
+    let has_separator = options[0] == "--" && arguments.contains(&options[0]);
+    let at = arguments.iter().position(|it| it == "-args");
+    let (before, after) = arguments.split_at(at.unwrap_or(arguments.len()));
+    [before, &options[usize::from(has_separator)..], after].concat()
+}
+
 fn command(package: &Package, interpreter: Option<String>) -> Vec<String> {
     let Package { runner, directory } = package;
     if runner.is_whole_script() {

@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::time::Duration;
 
 use apex_sdk::{ChildEvent, Event, ExitStatus, Result, streams, tasks};
-use runners::{Extent, Format, Invocation, Package, Setup, Test, disk};
+use runners::{Extent, Format, Invocation, Package, Setup, Test, disk, with_options};
 
 use crate::formats::{has_failfast, junit};
 use crate::output::{Batch, End, Output};
@@ -274,14 +274,6 @@ impl<'a> PackageRun<'a> {
         latest.is_incomplete = true;
         latest.note(&format!("{}{why}", self.place));
     }
-}
-
-fn with_options(arguments: &[String], options: &[String]) -> Vec<String> {
-    // The options have a separator for the case that the arguments have none.
-    let has_separator = options[0] == "--" && arguments.contains(&options[0]);
-    let at = arguments.iter().position(|it| it == "-args");
-    let (before, after) = arguments.split_at(at.unwrap_or(arguments.len()));
-    [before, &options[usize::from(has_separator)..], after].concat()
 }
 
 /// Returns the first lines of a start's output: what runs, and what does not.

@@ -4,7 +4,10 @@ use apex_sdk::program::Program;
 use apex_sdk::{Error, Result, config, files};
 use runners::environment::{self, Environment};
 use runners::variables::Variables;
-use runners::{Debugging, NOTE, Naming, Package, Runners, Setup, Test, cargo, lenient};
+use runners::{
+    Debugging, Invocation, NOTE, Naming, Package, Runners, Setup, Test, cargo, lenient,
+    with_options,
+};
 use serde_json::{Map, Value, json};
 
 use super::adapters::{Adapter, Adapters, Prepare};
@@ -17,6 +20,12 @@ use super::{go, path};
 /// The keys of a configuration for tests that the runner decides.
 const RUNNERS_KEYS: [&str; 7] = [
     "args", "code", "module", "name", "program", "python", "request",
+];
+
+/// These are cargo's defaults, so only a project that has changed them is built again.
+const CARGO_FLAGS: [&str; 2] = [
+    "--config=profile.dev.debug=true",
+    "--config=profile.test.debug=true",
 ];
 
 /// Tests of one package, as results name them. With none, it is the whole package.
@@ -55,10 +64,7 @@ pub async fn configuration<'a>(
         ))
     })?;
     let adapter = adapters.for_type(&debugging.kind).map_err(Error::failed)?;
-    let invocations = package.invocations(&package.selection(tests));
-    let [invocation] = &invocations[..] else {
-        return Err(Error::failed("these tests need several runs; debug fewer"));
-    };
+    let mut invocation = only(package.invocations(&package.selection(tests)))?;
     if invocation.unit == cargo::DOCTESTS {
         return Err(Error::failed("a documentation test cannot be debugged"));
     }
@@ -67,6 +73,10 @@ pub async fn configuration<'a>(
     let mut keys = settings_for_tests(adapters, adapter, variables, &mut setup)?;
     setup.options.retain(|it| !debugging.remove.contains(it));
     setup.options.extend_from_slice(&debugging.add);
+    if package.may_select_others(&invocation) {
+        let listed = cargo_tests(workspace, &setup, &invocation).await?;
+        invocation = only(package.exact_invocations(&invocation, listed))?;
+    }
     let arguments = setup.arguments(&invocation.arguments);
     let names = tests.first().map_or(&[][..], |it| &it.names);
 
@@ -91,6 +101,36 @@ pub async fn configuration<'a>(
     configuration.environment = setup.environment;
     configuration.warnings = setup.notes;
     Ok((configuration, adapter))
+}
+
+fn only(mut invocations: Vec<Invocation>) -> Result<Invocation> {
+    match invocations.len() {
+        0 => Err(Error::failed(
+            "there are no tests here; choose a test to debug",
+        )),
+        1 => Ok(invocations.remove(0)),
+        _ => Err(Error::failed("these tests need several runs; debug fewer")),
+    }
+}
+
+/// Returns the names of all tests that cargo would run.
+async fn cargo_tests(
+    workspace: &Workspace<'_>,
+    setup: &Setup,
+    invocation: &Invocation,
+) -> Result<Vec<Vec<String>>> {
+    let arguments = setup.arguments(&invocation.arguments);
+    let listing = with_options(&arguments, &setup.package.runner.list);
+    let output = workspace
+        .build_with_report(&runner_command(setup, &CARGO_FLAGS, &listing))
+        .await?;
+
+    let names = output
+        .lines()
+        .filter_map(|line| line.strip_suffix(": test"));
+    Ok(names
+        .map(|name| name.split("::").map(String::from).collect())
+        .collect())
 }
 
 /// Returns the keys of the configuration whose `purpose` is to debug tests, if there is one.
@@ -192,12 +232,7 @@ async fn rust(
 ) -> Result<Generated> {
     let runner = json!(["sh", "-c", probe(), "sh"]);
     let runner = format!("--config=target.'cfg(all())'.runner={runner}");
-    // These are cargo's defaults, so only a project that has changed them is built again.
-    let flags = [
-        "--config=profile.dev.debug=true",
-        "--config=profile.test.debug=true",
-        &runner,
-    ];
+    let flags = [&CARGO_FLAGS[..], &[&runner]].concat();
     let mut words = ask_runner(workspace, setup, &flags, arguments).await?;
     let program = path::join(&setup.directory, &words.remove(0));
     if words.iter().any(|it| it == "--show-output") {
@@ -262,12 +297,7 @@ async fn ask_runner(
     flags: &[&str],
     arguments: &[String],
 ) -> Result<Vec<String>> {
-    let runner = Program::new(&[], &setup.directory).arguments(&setup.command);
-    let runner = runner
-        .arguments(&setup.options)
-        .arguments(flags)
-        .arguments(arguments);
-    let runner = runner.variables(&Vec::from_iter(setup.environment.clone()));
+    let runner = runner_command(setup, flags, arguments);
     let output = workspace.build_with_report(&runner).await?;
     let Some(mut start) = Start::parse(&output) else {
         (workspace.say)(&format!("{output}\n"));
@@ -281,6 +311,15 @@ async fn ask_runner(
     setup.environment = start.environment;
     setup.directory = start.directory;
     Ok(start.words)
+}
+
+fn runner_command(setup: &Setup, flags: &[&str], arguments: &[String]) -> Program {
+    Program::new(&[], &setup.directory)
+        .arguments(&setup.command)
+        .arguments(&setup.options)
+        .arguments(flags)
+        .arguments(arguments)
+        .variables(&Vec::from_iter(setup.environment.clone()))
 }
 
 impl Start {

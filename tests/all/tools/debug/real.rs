@@ -96,6 +96,7 @@ long_tests! {
     gdb_shows_the_end_of_an_array: show_last(c_with_gdb(C_ARRAY), 1234);
     debugpy_shows_the_end_of_a_list: show_last(Project::python(PYTHON_ARRAY), 1234);
     lldb_stops_in_a_rust_test: rust_test("lldb-dap", DEBUG_TEST, 1_000_000);
+    lldb_runs_only_the_tests_of_a_module: rust_module();
     // Rust's printer for gdb reads a whole vector to show any part of it.
     gdb_stops_in_a_rust_test: rust_test("gdb", DEBUG, 20_000);
     delve_starts_a_test_alike_and_stops_at_its_failure: go_failure();
@@ -166,6 +167,24 @@ fn rust_test(adapter: &'static str, key: &str, count: usize) {
         (".vscode/launch.json", &launch),
     ];
     stop_in_test(Project::new(&[adapter], &files), key);
+}
+
+fn rust_module() {
+    let text = "mod a { // here
+    #[test]
+    fn own() {}
+}
+#[test]
+fn a_neighbour() {
+    std::process::abort();
+}
+";
+    let manifest = "package.name = 'a'\nworkspace = {}\n";
+    let files = [("src/lib.rs", text), ("Cargo.toml", manifest)];
+    let mut project = Project::new(&["lldb-dap"], &files);
+
+    project.keys_at(project.line(" here"), &[DEBUG_TEST]);
+    project.read("+Debug", "[exited with code 0]");
 }
 
 fn go_failure() {
