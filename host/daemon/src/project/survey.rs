@@ -8,7 +8,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 use apex_history::apply::host::Survey;
 use apex_history::model::paths::Paths;
-use apex_history::model::stamp::{MODE_MASK, Stamp};
+use apex_history::model::stamp::{MODE_MASK, SETTLED_MS, Stamp};
 use apex_history::model::tree::{DEPTH_MAX, Entry, Gap, Kind, Source, Tree};
 use apex_replica::sort::Sort;
 use apex_sys::project::VCS_MARKERS;
@@ -22,8 +22,6 @@ use crate::storage::files::name_of;
 const ENTRY_COUNT_MAX: usize = 200_000;
 /// The most entries that are read in one ignored directory, which may hold a whole build.
 const IGNORED_COUNT_MAX: usize = 1000;
-/// A file that has changed this shortly before can change again and keep its stamp.
-pub(super) const SETTLED_MS: u64 = 3000;
 
 struct Reader<'a> {
     survey: &'a Survey<'a>,

@@ -8,6 +8,8 @@ use serde::{Deserialize, Serialize};
 
 pub const MODE_MASK: u32 = 0o7777;
 const NS_PER_S: i64 = 1_000_000_000;
+/// A file that has changed this shortly before can change again and keep its stamp.
+pub const SETTLED_MS: u64 = 3000;
 
 /// Times are in nanoseconds since 1970, or 0 if they are not known.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

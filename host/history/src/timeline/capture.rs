@@ -189,7 +189,7 @@ impl Capture<'_> {
         // An operation that may change the repository always asks git itself.
         let is_about_files = self.paths.is_confined && !self.paths.named.covers(GIT_NAME);
         let state = if is_about_files {
-            git::read::remembered_state(git)
+            git::read::remembered_state(git, now_ms())
         } else {
             git::read::state(git)
         };

@@ -10,11 +10,11 @@ use std::thread;
 use std::time::{Duration, UNIX_EPOCH};
 
 use apex_history::apply::host::Git;
+use apex_history::model::stamp::SETTLED_MS;
 use apex_history::timeline::commands::CLOCK_TICK;
 use rustix::fs::Access;
 
 use super::{Config, PROGRAM, Repository, fingerprint};
-use crate::project::survey::SETTLED_MS;
 use crate::storage::files::{name_of, path_of};
 
 /// Git waits for ever if one of its files is a named pipe.

@@ -5,7 +5,6 @@ use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 
 use crate::apply::host::Git;
-use crate::clock::now_ms;
 use crate::error::Result;
 use crate::model::paths::PathSet;
 use crate::model::repository::{GitState, GitStop, IndexEntry, IndexPairs, IndexStage, Stash, Tip};
@@ -48,13 +47,13 @@ pub(crate) struct IndexList {
 }
 
 /// Like [`state`], but runs git only if its files have changed since the previous call.
-pub(crate) fn remembered_state(git: &dyn Git) -> Result<GitState> {
+pub(crate) fn remembered_state(git: &dyn Git, now_ms: u64) -> Result<GitState> {
     // A tool changes files in a row, and each change takes two snapshots.
     static LAST: Mutex<Option<([u8; 32], GitState)>> = Mutex::new(None);
     let last = || LAST.lock().unwrap_or_else(PoisonError::into_inner);
 
     // This comes first, so that a change while git runs makes the next fingerprint differ.
-    let Some(fingerprint) = git.fingerprint(now_ms()) else {
+    let Some(fingerprint) = git.fingerprint(now_ms) else {
         return state(git);
     };
     if let Some((known, state)) = &*last()
