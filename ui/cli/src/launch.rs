@@ -121,9 +121,7 @@ async fn open_in_running_ui(
     let mut asker = Asker::connect(context, Missing::Start).await?;
     asker.check_session(context).await?;
     let mut following = Following::join(asker, context, "open").await?;
-    for place in places {
-        open::open(&mut following, place, options.is_private).await?;
-    }
+    open::open_all(&mut following, places, options.is_private, |_, _| Ok(())).await?;
     following.await_keyboard().await;
     following.leave().await
 }

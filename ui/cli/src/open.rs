@@ -15,6 +15,9 @@ use crate::output::{Output, complain};
 use crate::place::Place;
 use crate::project::Subject;
 
+/// The most files that get their windows in one proposal.
+const UNSHOWN_COUNT_MAX: usize = 256;
+
 /// Opens files or directories in a session and shows them there; prints the ids of their buffers.
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
@@ -54,13 +57,13 @@ pub(super) async fn run(
     let others = others(&mut asker, context).await?;
     let mut following = Following::join(asker, context, "open").await?;
     following.begin_in(context).await?;
-    for place in &places {
-        let buffer = open(&mut following, place, arguments.private).await?;
+    let report = |following: &Following, buffer| {
         if let Some(opened) = following.node().state().buffer(buffer) {
             warn_if_unsaved_elsewhere(opened.name(), &others);
         }
-        output.line(buffer)?;
-    }
+        output.line(buffer)
+    };
+    open_all(&mut following, &places, arguments.private, report).await?;
     following.await_keyboard().await;
     following.leave().await
 }
@@ -85,17 +88,54 @@ fn warn_if_unsaved_elsewhere(name: &str, others: &[SessionInfo]) {
     }
 }
 
-/// Shows a file as soon as something of it is there, and where to look in it once it was read.
+/// Shows places in their order, up to the first that fails, and reports the buffer of each.
+///
+/// The last file will be in front, so it is shown as soon as something of it is there. Those before
+/// it get their windows together, which spares the screen and the tools a look at each.
 ///
 /// # Errors
 /// [`CliError`].
-pub(super) async fn open(
+pub(super) async fn open_all(
     following: &mut Following,
-    place: &Place,
+    places: &[Place],
     is_private: bool,
-) -> Result<BufferId, CliError> {
-    let opened = following.open_as(&place.path, is_private).await?;
-    show(following, place, opened).await
+    mut report: impl FnMut(&Following, BufferId) -> Result<(), CliError>,
+) -> Result<(), CliError> {
+    let mut unshown = Vec::new();
+    let opening = async {
+        for (index, place) in places.iter().enumerate() {
+            let opened = following.open_as(&place.path, is_private).await?;
+
+            let is_last = index + 1 == places.len();
+            if is_last || !place.address.is_empty() || unshown.len() >= UNSHOWN_COUNT_MAX {
+                show_together(following, &mut unshown).await?;
+                show(following, place, opened).await?;
+            } else {
+                unshown.push(opened.buffer);
+                following.read_to_end(opened).await?;
+            }
+            report(following, opened.buffer)?;
+        }
+        Ok(())
+    };
+
+    let result: Result<(), CliError> = opening.await;
+    result.and(show_together(following, &mut unshown).await)
+}
+
+async fn show_together(
+    following: &mut Following,
+    buffers: &mut Vec<BufferId>,
+) -> Result<(), CliError> {
+    if buffers.is_empty() {
+        return Ok(());
+    }
+
+    let changes = buffers.drain(..).map(|buffer| Change::Show {
+        buffer,
+        address: String::new(),
+    });
+    following.propose(changes.collect()).await.map(drop)
 }
 
 /// Shows a place in a file that has been opened.
