@@ -428,4 +428,15 @@ mod tests {
         );
         assert!(parse(json.replace("\"version\": 1", "\"version\": 2").as_bytes()).is_err());
     }
+
+    #[test]
+    fn a_stored_login_still_ends_with_its_sharer() {
+        let json = include_str!("../../../tests/data/web-logins-1-shared.json");
+        let mut all = Credentials {
+            logins: parse(json.as_bytes()).unwrap(),
+            ..Credentials::default()
+        };
+        let ended = all.revoke(Some("0c0ffee0")).unwrap();
+        assert_eq!(ended, ["0c0ffee0", "0badcafe"]);
+    }
 }

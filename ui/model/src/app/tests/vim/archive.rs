@@ -5,6 +5,8 @@ use apex_replica::model::records::Setting;
 use super::*;
 
 const FIXTURE: &str = include_str!("../../../../../../tests/data/vim/memory-1.json");
+/// The same, with the optional names of each register's files.
+const WITH_FILES: &str = include_str!("../../../../../../tests/data/vim/memory-1-files.json");
 
 fn stored(world: &World) -> BTreeMap<String, String> {
     let state = world.authority.node().state();
@@ -18,15 +20,8 @@ fn a_ui_stores_its_memory_when_it_exits() {
     let (mut world, _) = with_file("/t/f", "|one\ntwo\n");
     world.vim(0, ":s/one/1/<CR>/tw<CR>mamA\"ayyqqA!<Esc>qZZ");
     let mut found = stored(&world);
-    let mut expected: BTreeMap<String, String> = serde_json::from_str(FIXTURE).unwrap();
+    let mut expected: BTreeMap<String, String> = serde_json::from_str(WITH_FILES).unwrap();
     expected.remove("vim.1.commands");
-    // The fixture has the form in which a register does not name its files.
-    for (_, value) in expected
-        .iter_mut()
-        .filter(|(key, _)| key.contains("register"))
-    {
-        value.insert_str(value.len() - "}}".len(), r#","files":["/t/f"]"#);
-    }
     assert!(
         found
             .remove("vim.1.commands")
