@@ -274,6 +274,18 @@ fn prose_wraps_and_code_does_only_when_asked() {
 }
 
 #[test]
+fn wrapping_follows_the_language_that_an_edit_gives_a_file() {
+    let mut world = World::new(60, 12);
+    world.open("/t/run", &format!("|!/bin/sh\n{}", "word ".repeat(20)));
+    assert!(world.screen_has("↪"));
+
+    world.keys("#");
+    assert!(!world.screen_has("↪"));
+    world.keys("Backspace");
+    assert!(world.screen_has("↪"));
+}
+
+#[test]
 fn wrapped_rows_keep_their_indentation_and_the_cursor_passes_through_them() {
     let mut reader = Reader::new(&[], "|\tone two three four five\nend");
     assert_eq!(
