@@ -102,6 +102,13 @@ fn the_session_bench_commits_and_replaces_as_git_and_sed_do() {
 }
 
 #[test]
+fn the_session_bench_rewrites_closed_files_as_sed_does() {
+    let (tables, failures) = tiny_session(&[session::Part::REWRITING]);
+    assert!(failures.is_empty(), "{tables}");
+    assert!(tables.contains("3 closed files"), "{tables}");
+}
+
+#[test]
 fn the_session_bench_follows_checkouts_and_continues_after_a_failed_part() {
     // The second part fails because its branches exist already. The third finds the tree reset.
     let (tables, failures) = tiny_session(&[session::Part::CHECKOUTS; 3]);

@@ -68,6 +68,9 @@ impl Part {
         Self::of_cpu("replacing", replacing::measure),
     ];
 
+    /// It needs a session of its own, in which the files have not been opened.
+    pub const REWRITING: Self = Self::of_cpu("rewriting", replacing::measure_on_disk);
+
     /// It needs a session of its own: memory from other parts would make the growth look smaller.
     pub const CHECKOUTS: Self = Self {
         name: "checkouts",
@@ -114,6 +117,7 @@ impl Part {
 pub(super) fn run_all(mut show: impl FnMut(Table)) -> Result<(), BenchError> {
     let file_counts = chosen_file_counts()?;
     let work = chosen_parts(&Part::WORK)?;
+    let rewriting = chosen_parts(&[Part::REWRITING])?;
     let checkouts = chosen_parts(&[Part::CHECKOUTS])?;
 
     let kept_trees = target().join(KEPT_TREES);
@@ -122,6 +126,7 @@ pub(super) fn run_all(mut show: impl FnMut(Table)) -> Result<(), BenchError> {
     let mut failures = Vec::new();
     for &file_count in &file_counts {
         failures.extend(measure(&work, file_count));
+        failures.extend(measure(&rewriting, file_count));
     }
     // In the larger tree, so many checkouts would take too long.
     failures.extend(measure(&checkouts, file_counts[0]));
@@ -153,7 +158,7 @@ fn chosen_parts(parts: &[Part]) -> Result<Vec<Part>, BenchError> {
     };
     let chosen: Vec<_> = chosen.split(',').collect();
 
-    let all = Part::WORK.iter().chain([&Part::CHECKOUTS]);
+    let all = Part::WORK.iter().chain([&Part::REWRITING, &Part::CHECKOUTS]);
     let known: Vec<_> = all.map(|part| part.name).collect();
     if let Some(unknown) = chosen.iter().find(|name| !known.contains(name)) {
         let known = known.join(", ");

@@ -32,8 +32,8 @@ const PROGRAMS: &str = "mocks";
 
 /// How long nothing may happen before a test has failed.
 pub const PATIENCE: Duration = Duration::from_secs(60);
-/// The bounds of the pause between two attempts.
 const PAUSE_BRIEF: Duration = Duration::from_millis(1);
+/// The bounds of the usual pause between two attempts.
 const PAUSE_MIN: Duration = Duration::from_millis(5);
 const PAUSE_MAX: Duration = Duration::from_millis(100);
 const COMPONENT_CACHE: &str = "cache/apex/components";

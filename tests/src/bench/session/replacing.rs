@@ -10,8 +10,11 @@ use crate::bench::BenchError;
 use crate::bench::processes::run;
 
 const NEW_NAME: &str = "name_after_the_bench";
+/// The target for the CPU time, relative to sed's.
+const TARGET: f64 = 8.0;
 const REPLACE_IN_PROJECT: &str = "\x0bR";
 const APPLY: &str = "a";
+const APPLY_AND_SAVE: &str = "A";
 const SAVE_ALL: &str = "\x0bFA";
 const UNSAVED_WINDOW: &str = "•";
 
@@ -22,17 +25,9 @@ pub(super) fn measure(
 ) -> Result<(), BenchError> {
     let project = workspace.project;
     let count = project.marked.len();
-    let apex = &mut workspace.apex;
 
     let grep_ms = measure_git_grep(project)?;
-    let finding_ms = apex.measure(|apex| {
-        apex.press(REPLACE_IN_PROJECT, "Replace in project (")?;
-        apex.press(&format!("{OLD_NAME}\r"), &format!("{OLD_NAME} with"))?;
-        apex.press(
-            &format!("{NEW_NAME}\r"),
-            &format!("{count} of {count} changes"),
-        )
-    })?;
+    let finding_ms = preview(workspace)?;
     report.add(&Comparison {
         step: &format!("finding a name in {count} files"),
         apex: finding_ms,
@@ -42,21 +37,62 @@ pub(super) fn measure(
     });
 
     let sed_ms = measure_sed(project)?;
-    let replacing_ms = apex.measure(|apex| {
+    let apex_ms = workspace.apex.measure(|apex| {
         // A slow `Apply` goes on in the background, and then never reports its result.
         apex.press(APPLY, UNSAVED_WINDOW)?;
         apex.wait_idle()?;
-
-        // The spaces tell git's panel from that report, "Changed 3 lines".
-        apex.press(SAVE_ALL, &format!("Changed {count}  "))
+        apex.press(SAVE_ALL, &all_changed(project))
     })?;
+    compare_with_sed(project, "replacing it and saving", apex_ms, sed_ms, report)
+}
+
+/// Like [`measure`], with the command that saves the files without opening them.
+pub(super) fn measure_on_disk(
+    workspace: &mut Workspace<'_>,
+    report: &mut Report,
+) -> Result<(), BenchError> {
+    let project = workspace.project;
+    preview(workspace)?;
+
+    let sed_ms = measure_sed(project)?;
+    let apex = &mut workspace.apex;
+    let apex_ms = apex.measure(|apex| apex.press(APPLY_AND_SAVE, &all_changed(project)))?;
+    let step = format!("replacing in {} closed files", project.marked.len());
+    compare_with_sed(project, &step, apex_ms, sed_ms, report)
+}
+
+/// Lists the changes of the replacement, and returns the CPU time.
+fn preview(workspace: &mut Workspace<'_>) -> Result<f64, BenchError> {
+    let count = workspace.project.marked.len();
+    workspace.apex.measure(|apex| {
+        apex.press(REPLACE_IN_PROJECT, "Replace in project (")?;
+        apex.press(&format!("{OLD_NAME}\r"), &format!("{OLD_NAME} with"))?;
+        apex.press(
+            &format!("{NEW_NAME}\r"),
+            &format!("{count} of {count} changes"),
+        )
+    })
+}
+
+/// Returns what git's panel shows in the end. The spaces tell it from "Changed 3 lines".
+fn all_changed(project: &Project) -> String {
+    format!("Changed {}  ", project.marked.len())
+}
+
+fn compare_with_sed(
+    project: &Project,
+    step: &str,
+    apex_ms: f64,
+    sed_ms: f64,
+    report: &mut Report,
+) -> Result<(), BenchError> {
     check_same_files(project)?;
     report.add(&Comparison {
-        step: "replacing it and saving",
-        apex: replacing_ms,
+        step,
+        apex: apex_ms,
         peer_name: "sed",
         peer: Some(sed_ms),
-        target: Some(8.0),
+        target: Some(TARGET),
     });
     Ok(())
 }
