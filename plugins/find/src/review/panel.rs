@@ -29,7 +29,12 @@ const KEYS: [(&str, &str); 6] = [
 ];
 /// The keys of a panel that replaces.
 const APPLY_KEYS: [(&str, &str); 2] = [("a", "Apply"), ("Shift-A", "Apply --save")];
-const COMPARISON_KEYS: [(&str, &str); 2] = [("Space", "LeaveOut"), ("q", "GrepReplace --cancel")];
+/// These lack `A`, with which a user of vim would try to edit the text, because it writes files.
+const COMPARISON_KEYS: [(&str, &str); 3] = [
+    ("Space", "LeaveOut"),
+    ("a", "Apply"),
+    ("q", "GrepReplace --cancel"),
+];
 
 /// The command that has opened a panel, which decides its name and its place.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -218,10 +223,7 @@ impl Review {
         }
 
         comparisons::follow_rows(&self.name, "GrepReplace --show")?;
-        bind(
-            self.comparison_name(),
-            &[APPLY_KEYS, COMPARISON_KEYS].concat(),
-        )?;
+        bind(self.comparison_name(), &COMPARISON_KEYS)?;
         bind(self.name.clone(), &[&APPLY_KEYS[..], &KEYS].concat())
     }
 
