@@ -244,7 +244,8 @@ fn the_interfaces_are_current() {
             let comment = Vec::from_iter(comment).join(" ");
             let sentence = comment.split_inclusive(". ").next().unwrap().trim();
             let name = rest.split(' ').nth(1).unwrap();
-            rows.insert([format!("[{name}](../{WIT}/{file})"), sentence.into()]);
+            let link = format!("[{name}](../../../{WIT}/{file})");
+            rows.insert([link, sentence.into()]);
         }
     }
     let interfaces = table(["Interface", "Purpose"], rows);
