@@ -81,7 +81,8 @@ fn results_are_edited_applied_and_undone_by_keyboard() {
     paths
         .iter()
         .for_each(|path| wait_end(&mut peer, path, "new\n"));
-    editor.ui.keys("\x11");
+    // `Apply` may still be finishing. Alone, Ctrl-Q would cancel a long wait for it.
+    editor.ui.keys("\x1b[B\x11");
     editor.ui.wait_for("Quit again");
     editor.ui.keys("\x1b[27u\x1a");
     paths
