@@ -90,7 +90,8 @@ struct Names {
 
 impl Names {
     fn new(list: &'static str) -> Self {
-        let (mut by_end, mut others) = (BTreeMap::<_, Vec<_>>::new(), Vec::new());
+        let mut by_end = BTreeMap::<_, Vec<_>>::new();
+        let mut others = Vec::new();
         for pattern in list.split(' ') {
             match pattern.chars().next_back() {
                 Some('*' | '?') | None => others.push(pattern),

@@ -14,7 +14,7 @@ use crate::shell::{self, quote};
 use crate::variables::Variables;
 use crate::{disk, lenient_types, managers, vscode};
 
-/// What `tsc --watch` prints after each compilation, for which VS Code has a built-in matcher.
+/// The line that ends each compilation of `tsc --watch`. VS Code has a built-in matcher for it.
 const TSC_WATCH_PATTERN: &str = r"Watching for file changes\.";
 
 lenient_types! {

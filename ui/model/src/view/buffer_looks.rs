@@ -92,7 +92,7 @@ impl BufferLooks {
     }
 }
 
-/// What has been remembered makes no difference to any answer.
+/// The contents of a cache change no answer, so they do not count.
 impl PartialEq for BufferLooks {
     fn eq(&self, _: &Self) -> bool {
         true
