@@ -1,5 +1,6 @@
 //! Links and source paths in Markdown files point to things that exist.
 
+use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -12,7 +13,7 @@ const BUILD_FOLDERS: [&str; 3] = ["target", "build", "node_modules"];
 const SOURCE_FOLDERS: [&str; 7] = ["core/", "docs/", "host/", "tests/", "ui/", "wit/", "xtask/"];
 
 /// The references in a Markdown file, and the anchors that it defines.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(super) struct Page {
     pub(super) links: Vec<String>,
     source_paths: Vec<String>,
@@ -60,25 +61,34 @@ pub(super) fn markdown_files(folder: &Path) -> Vec<PathBuf> {
     files
 }
 
-/// Returns whether a link in `file` has a target. Web links are not fetched.
-fn resolves(file: &Path, link: &str) -> bool {
-    if link.starts_with("https://") {
-        return true;
-    }
-    let (path, anchor) = link.split_once('#').unwrap_or((link, ""));
-    let target = match path {
-        "" => file.to_owned(),
-        path => file.parent().unwrap().join(path),
-    };
-    let has_anchor = || Page::parse(&read(&target)).anchors.contains(&anchor.into());
-    target.exists() && (anchor.is_empty() || has_anchor())
-}
+/// The pages that have been parsed. Many links lead to each, and parsing is slow.
+#[derive(Default)]
+struct Pages(BTreeMap<PathBuf, Page>);
 
-fn broken_references(file: &Path, markdown: &str) -> Vec<String> {
-    let mut page = Page::parse(markdown);
-    page.links.retain(|link| !resolves(file, link));
-    page.source_paths.retain(|path| !root().join(path).exists());
-    [page.links, page.source_paths].concat()
+impl Pages {
+    fn get(&mut self, file: &Path) -> &Page {
+        let entry = self.0.entry(file.canonicalize().unwrap());
+        entry.or_insert_with(|| Page::parse(&read(file)))
+    }
+
+    /// Returns whether a link in `file` has a target. Web links are not fetched.
+    fn resolves(&mut self, file: &Path, link: &str) -> bool {
+        if link.starts_with("https://") {
+            return true;
+        }
+        let (path, anchor) = link.split_once('#').unwrap_or((link, ""));
+        let target = match path {
+            "" => file.to_owned(),
+            path => file.parent().unwrap().join(path),
+        };
+        target.exists() && (anchor.is_empty() || self.get(&target).anchors.contains(&anchor.into()))
+    }
+
+    fn broken_references(&mut self, file: &Path, mut page: Page) -> Vec<String> {
+        page.links.retain(|link| !self.resolves(file, link));
+        page.source_paths.retain(|path| !root().join(path).exists());
+        [page.links, page.source_paths].concat()
+    }
 }
 
 #[test]
@@ -86,8 +96,10 @@ fn every_link_and_source_path_resolves() {
     let files = markdown_files(&root());
     assert!(files.contains(&root().join("docs/internals/state.md")));
     let mut broken = Vec::new();
+    let mut pages = Pages::default();
     for file in files {
-        for reference in broken_references(&file, &read(&file)) {
+        let page = pages.get(&file).clone();
+        for reference in pages.broken_references(&file, page) {
             broken.push(format!("{}: {reference}", file.display()));
         }
     }
@@ -99,7 +111,7 @@ fn missing_files_anchors_and_source_paths_are_reported() {
     let markdown = "[a](ARCHITECTURE.md#the-path-of-a-proposal) [b](ARCHITECTURE.md#no) [c](#no) \
                     ![d](no.svg) `core/src/lib.rs` `core/no.rs` `[e](code.md)`";
     assert_eq!(
-        broken_references(&root().join("README.md"), markdown),
+        Pages::default().broken_references(&root().join("README.md"), Page::parse(markdown)),
         ["ARCHITECTURE.md#no", "#no", "no.svg", "core/no.rs"]
     );
 }
