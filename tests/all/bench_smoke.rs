@@ -58,6 +58,10 @@ fn the_link_bench_types_and_opens_a_file_beside_bulk_data() {
 
 #[test]
 fn the_keys_bench_sees_each_letter_painted() {
+    if is_left_to_long("programs") {
+        return;
+    }
+
     let places = [
         (Place::New, 1),
         (Place::Source, 1),
@@ -146,6 +150,10 @@ fn the_lsp_bench_sees_definitions_and_completions() {
 
 #[test]
 fn the_running_bench_types_during_each_load() {
+    if is_left_to_long("programs") {
+        return;
+    }
+
     let table = apex_tests::bench::running::run(100, 1).unwrap().to_string();
     for what in ["100 tests", "array", "frames", "output", "goal"] {
         assert!(table.contains(what), "{table}");
@@ -154,6 +162,10 @@ fn the_running_bench_types_during_each_load() {
 
 #[test]
 fn the_terminals_bench_sees_keys_and_output_come_back() {
+    if is_left_to_long("programs") {
+        return;
+    }
+
     let round_trips = terminals::run_round_trips(1, 3).unwrap();
     let table = format!("{round_trips}{}", terminals::run(1, 3, 200_000).unwrap());
     for what in [

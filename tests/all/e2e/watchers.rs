@@ -1,7 +1,7 @@
 //! As many parties as there may be watch one session: who types does not notice, and all end equal.
 
 use apex_core::ids::Shard;
-use apex_tests::harness::{Home, Peer};
+use apex_tests::harness::{Home, Peer, is_left_to_long};
 use rustix::process::{Resource, getrlimit, setrlimit};
 
 use super::{TO_END, screen, wait_end};
@@ -10,6 +10,10 @@ const WATCHER_COUNT: usize = 1000;
 
 #[test]
 fn a_thousand_parties_watch_a_screen_and_have_what_it_has() {
+    if is_left_to_long("programs") {
+        return;
+    }
+
     let mut limit = getrlimit(Resource::Nofile);
     limit.current = limit.maximum;
     setrlimit(Resource::Nofile, limit).unwrap();

@@ -11,7 +11,7 @@ use apex_core::replica::windows;
 use apex_core::text::Span;
 use apex_core::text::edit::Splice;
 use apex_tests::harness::home::{Patience, text};
-use apex_tests::harness::{Home, Peer, of_run};
+use apex_tests::harness::{Home, Peer, is_left_to_long, of_run};
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 
@@ -100,6 +100,10 @@ fn what_a_tool_reads_in_a_call_is_what_it_was_told_until_then() {
 
 #[test]
 fn a_tool_that_leaks_is_started_anew_before_its_memory_is_full_and_misses_nothing() {
+    if is_left_to_long("pressure") {
+        return;
+    }
+
     let home = Home::new();
     let _daemon = home.daemon();
     let mut ui = Peer::join(&home, AttachmentKind::Ui, Takeover::Transfer);

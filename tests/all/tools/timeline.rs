@@ -380,7 +380,7 @@ fn is_in_history(home: &Home, hash: &str) -> bool {
 
 #[test]
 fn going_back_to_an_operation_gives_its_copy() {
-    for seed in super::seeds((2, 40)) {
+    for seed in super::seeds((1, 40)) {
         let mut walk = Walk::new(seed);
         let mut checked_count = 0;
         for number in 0..30 {

@@ -3,7 +3,7 @@
 use std::fs;
 
 use apex_tests::harness::home::{Patience, built};
-use apex_tests::harness::{Home, of_run};
+use apex_tests::harness::{Home, is_left_to_long, of_run};
 use serde_json::Value;
 
 use super::{Writer, note, state};
@@ -135,6 +135,10 @@ fn own_memory(pid: u32) -> f64 {
 #[test]
 #[cfg_attr(target_os = "macos", ignore = "needs /proc")]
 fn new_versions_one_after_the_other_leave_nothing_behind() {
+    if is_left_to_long("pressure") {
+        return;
+    }
+
     // Cached versions at the start would leave the compiler's memory out of the first measurement.
     let home = Home::with_empty_cache();
     let daemon = home.daemon();

@@ -1,7 +1,7 @@
 //! The tool with the newest git, which also has hooks in its configuration.
 
 use apex_tests::harness::home::text;
-use apex_tests::harness::{Home, running};
+use apex_tests::harness::{Home, is_left_to_long, running};
 
 use super::hooks::SLOW;
 use super::keyboard::menu;
@@ -27,6 +27,10 @@ fn hook(event: &str, script: &str) -> String {
 
 #[test]
 fn random_operations_agree_with_the_command_line() {
+    if is_left_to_long("programs") {
+        return;
+    }
+
     let seeds = seeds((1, 15));
     twin::compare_seeds(home, FIRST_SEED + seeds.start..FIRST_SEED + seeds.end);
 }

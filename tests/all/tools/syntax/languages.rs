@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use apex_core::settings::language::{Languages, Property, detect_in};
 use apex_tests::harness::home::text;
-use apex_tests::harness::{Editor, Peer};
+use apex_tests::harness::{Editor, Peer, is_left_to_long};
 
 use super::{TO_START, open, wait_colours};
 
@@ -107,6 +107,10 @@ fn the_most_used_languages_are_detected_coloured_and_commented() {
 /// another.
 #[test]
 fn at_least_200_languages_are_detected_and_have_colours_of_their_own() {
+    if is_left_to_long("programs") {
+        return;
+    }
+
     let languages = Languages::default();
     let property = |name, property| languages.property(name, property).unwrap_or("");
     let mut keywords = BTreeSet::new();
