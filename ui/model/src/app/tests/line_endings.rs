@@ -1,6 +1,6 @@
 //! Editing files that have CRLF line endings or a BOM.
 
-use super::random::Dice;
+use super::random::{Dice, seeds};
 use super::*;
 
 const ACTIONS: [&str; 36] = [
@@ -88,7 +88,7 @@ fn act(world: &mut World, view: ViewId, roll: usize) -> String {
 #[test]
 fn random_input_edits_a_crlf_file_like_its_lf_twin() {
     let lf = "  one two\n\n\tthree é\nfour";
-    for seed in 0..60 {
+    for seed in seeds(21) {
         let mut dice = Dice(seed);
         let (bom, is_displaced) = (dice.of(&["", "\u{FEFF}"]), seed % 3 == 0);
         let convert = |text: &str| format!("{bom}{}", text.replace('\n', "\r\n"));

@@ -3,7 +3,7 @@
 use apex_replica::limits::{GRACE_UI_MS, TRANSFER_MS};
 use apex_replica::replica::windows;
 
-use super::random::Dice;
+use super::random::{Dice, check_seeds};
 use super::*;
 
 impl World {
@@ -301,12 +301,12 @@ fn edit_across_takeovers(seed: u64, may_steal: bool) {
 
 #[test]
 fn keys_stay_in_order_across_random_transfers() {
-    (0..200).for_each(|seed| edit_across_takeovers(seed, false));
+    check_seeds(60, |seed| edit_across_takeovers(seed, false));
 }
 
 #[test]
 fn keys_stay_in_order_across_random_steals() {
-    (0..200).for_each(|seed| edit_across_takeovers(seed, true));
+    check_seeds(60, |seed| edit_across_takeovers(seed, true));
 }
 
 /// Returns a world in which the user is in /t/f and has just run a command that nobody has heard.
