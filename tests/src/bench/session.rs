@@ -158,7 +158,9 @@ fn chosen_parts(parts: &[Part]) -> Result<Vec<Part>, BenchError> {
     };
     let chosen: Vec<_> = chosen.split(',').collect();
 
-    let all = Part::WORK.iter().chain([&Part::REWRITING, &Part::CHECKOUTS]);
+    let all = Part::WORK
+        .iter()
+        .chain([&Part::REWRITING, &Part::CHECKOUTS]);
     let known: Vec<_> = all.map(|part| part.name).collect();
     if let Some(unknown) = chosen.iter().find(|name| !known.contains(name)) {
         let known = known.join(", ");
