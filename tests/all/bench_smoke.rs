@@ -12,8 +12,8 @@ use apex_tests::bench::{
     edit, entries, followers, history, idle, journal, link, open, projects, recovery, run,
     selections, session, terminals, typists, vim,
 };
-use apex_tests::harness::Home;
 use apex_tests::harness::deadlines::{Deadline, with_real};
+use apex_tests::harness::{Home, is_left_to_long};
 
 #[test]
 fn the_edit_bench_ends_with_the_text_of_each_trace() {
@@ -369,7 +369,7 @@ fn the_round_trip_bench_sees_the_letters_of_its_tool() {
 
 #[test]
 fn the_filter_bench_computes_the_same_results_as_wasmtime() {
-    if apex_tests::harness::is_left_to_long("wasmtime") {
+    if is_left_to_long("wasmtime") {
         return;
     }
     let table = apex_tests::bench::filter::run(1, 1).unwrap().to_string();
@@ -384,7 +384,7 @@ fn the_selections_bench_runs_the_editing_actions() {
 
 #[test]
 fn a_large_file_is_held_once_by_each_program_until_it_is_closed() {
-    if apex_tests::harness::is_left_to_long("programs") {
+    if is_left_to_long("programs") {
         return;
     }
     for (when, mib) in apex_tests::bench::large::measure(100 << 20).unwrap() {
